@@ -50,7 +50,7 @@ final class ChangeLog {
 
     private void spillFrom(int limit) {
         if (tail.size() >= limit) {
-            chunks.add(database.append(tail.toBytes()));
+            chunks.add(database.append(tail.toBytes(), LogFiles.Use.UNTIL_NEXT_SNAPSHOT));
             tail = emptyTail();
         }
     }

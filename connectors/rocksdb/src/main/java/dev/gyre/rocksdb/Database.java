@@ -327,10 +327,10 @@ final class Database implements AutoCloseable {
     }
 
     /** Stores a piece of a change log until it is {@linkplain #release(LogFiles.Chunk) released}. */
-    LogFiles.Chunk append(byte[] bytes) {
+    LogFiles.Chunk append(byte[] bytes, LogFiles.Use use) {
         check();
         try {
-            return logs.append(bytes);
+            return logs.append(bytes, use);
         } catch (IOException e) {
             throw failed(e);
         }
@@ -370,7 +370,7 @@ final class Database implements AutoCloseable {
                 ? new StorageException(
                         StorageException.Kind.FULL,
                         "the disk of " + directory.path() + " is full: " + cause.getMessage() + ". State on disk needs"
-                                + " up to three times its size; free some space, or name another directory with"
+                                + " up to four times its size; free some space, or name another directory with"
                                 + " StateStorage.in or GYRE_STATE",
                         cause)
                 : new StorageException(

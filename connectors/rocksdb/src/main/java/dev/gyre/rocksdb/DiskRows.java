@@ -280,7 +280,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
 
     @Override
     public final Optional<KeptSection> keepOffHeap(byte[] section) {
-        return Optional.of(new KeptChunk(database, database.append(section)));
+        return Optional.of(new KeptChunk(database, database.append(section, LogFiles.Use.FOR_FOLDING)));
     }
 
     private record KeptChunk(Database database, LogFiles.Chunk chunk) implements KeptSection {

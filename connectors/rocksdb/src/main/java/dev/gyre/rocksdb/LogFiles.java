@@ -5,10 +5,11 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The files in which the {@link ChangeLog}s of all key groups keep their chunks. Snapshots also keep the sections there that
@@ -21,8 +22,14 @@ final class LogFiles implements Closeable {
 
     private final Path directory;
     private final Set<Segment> segments = new HashSet<>();
-    private @Nullable Segment current;
+    private final Map<Use, Segment> open = new EnumMap<>(Use.class);
     private long created;
+
+    /** The uses of chunks. Each has its own files, so that long-lived chunks do not keep the space of short-lived ones. */
+    enum Use {
+        UNTIL_NEXT_SNAPSHOT,
+        FOR_FOLDING
+    }
 
     /** One file. It is not a channel, which the interruption of one worker would close for all. */
     static final class Segment {
@@ -44,10 +51,12 @@ final class LogFiles implements Closeable {
         this.directory = directory;
     }
 
-    synchronized Chunk append(byte[] bytes) throws IOException {
+    synchronized Chunk append(byte[] bytes, Use use) throws IOException {
+        var current = open.get(use);
         if (current == null || current.size >= SEGMENT_BYTES) {
             current = new Segment(directory.resolve("changes-" + ++created));
             segments.add(current);
+            open.put(use, current);
         }
         var chunk = new Chunk(current, current.size, bytes.length, crc(bytes));
         current.file.seek(current.size);
@@ -78,7 +87,7 @@ final class LogFiles implements Closeable {
         if (--segment.chunks > 0) {
             return;
         }
-        if (segment.equals(current)) {
+        if (open.containsValue(segment)) {
             segment.size = 0;
         } else if (segments.remove(segment)) {
             segment.file.close();
