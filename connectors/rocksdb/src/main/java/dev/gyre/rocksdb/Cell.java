@@ -35,8 +35,7 @@ final class Cell {
         this.value = value;
     }
 
-    @Nullable
-    Object value(RowCodec codec) {
+    @Nullable Object value(RowCodec codec) {
         if (value == null && valueOffset >= 0) {
             value = codec.nextOrNull(codec.reader(bytes, valueOffset));
         }

@@ -47,19 +47,16 @@ final class Cells {
         return ~low;
     }
 
-    @Nullable
-    Cell get(Object sortKey) {
+    @Nullable Cell get(Object sortKey) {
         return at(search(sortKey));
     }
 
-    @Nullable
-    Cell at(int index) {
+    @Nullable Cell at(int index) {
         return index >= 0 && index < cells.size() ? cells.get(index) : null;
     }
 
     /** Returns the nearest cell in one direction, or the first in that direction if {@code from} is null. */
-    @Nullable
-    Cell seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
+    @Nullable Cell seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
         if (from == null) {
             return at(isAscending ? 0 : cells.size() - 1);
         }

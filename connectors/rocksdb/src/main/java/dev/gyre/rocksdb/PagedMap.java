@@ -48,15 +48,13 @@ final class PagedMap {
         root.put(Objects.requireNonNull(cells.at(0)).sortKey, pages.add(kind, cells));
     }
 
-    @Nullable
-    Cell get(Object sortKey) {
+    @Nullable Cell get(Object sortKey) {
         var floor = root.floorEntry(sortKey);
         return floor == null ? null : pages.get(floor.getValue(), kind).cells.get(sortKey);
     }
 
     /** Returns the nearest cell in one direction, or the first in that direction if {@code from} is null. */
-    @Nullable
-    Cell seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
+    @Nullable Cell seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
         var start = from != null ? root.floorEntry(from) : isAscending ? root.firstEntry() : root.lastEntry();
         if (start == null) {
             return from != null && isAscending ? seek(null, true, true) : null;

@@ -10,11 +10,9 @@ abstract class Row {
     /** The heap that a serialized byte takes, as part of an object and as itself. */
     static final int HEAP_PER_BYTE = 3;
 
-    @Nullable
-    Row older;
+    @Nullable Row older;
 
-    @Nullable
-    Row newer;
+    @Nullable Row newer;
 
     /** The estimated heap that the cache has counted for this row. */
     long chargedBytes;

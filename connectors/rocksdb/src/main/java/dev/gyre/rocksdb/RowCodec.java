@@ -79,8 +79,7 @@ final class RowCodec {
         return Objects.requireNonNull(nextOrNull(in));
     }
 
-    @Nullable
-    Object nextOrNull(ValueReader in) {
+    @Nullable Object nextOrNull(ValueReader in) {
         try {
             return in.read();
         } catch (CodecException e) {

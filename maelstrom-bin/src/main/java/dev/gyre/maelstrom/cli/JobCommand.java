@@ -190,15 +190,13 @@ public final class JobCommand {
                     "Changes the number or the set of workers while the job runs. Returns when the new workers process records.",
             mixinStandardHelpOptions = true)
     int rescale(
-            @Parameters(arity = "0..1", paramLabel = "N", description = "The number of workers, 1 or more.") @Nullable
-                    Integer workers,
+            @Parameters(arity = "0..1", paramLabel = "N", description = "The number of workers, 1 or more.") @Nullable Integer workers,
             @Option(
                             names = "--onto",
                             paramLabel = "WORKER",
                             split = ",",
                             description = "The worker numbers to run on, for example --onto 0,2.")
-                    @Nullable
-                    List<Integer> onto)
+                    @Nullable List<Integer> onto)
             throws NoAnswer, InterruptedException {
         if ((workers == null) == (onto == null)) {
             throw new UsageError("rescale needs either a number of workers (job rescale 4) or a list of workers (job"
@@ -237,8 +235,7 @@ public final class JobCommand {
                             arity = "0..1",
                             paramLabel = "HOST:PORT",
                             description = "Its address. Not needed if it has the node of --at among its peers.")
-                    @Nullable
-                    String address)
+                    @Nullable String address)
             throws NoAnswer, InterruptedException {
         var message = Json.body("add_node").put("node", node);
         return askCluster(
@@ -334,11 +331,9 @@ public final class JobCommand {
                             names = "--state",
                             paramLabel = "NAME",
                             description = "The state, if a process function has several.")
-                    @Nullable
-                    String state,
+                    @Nullable String state,
             @Option(names = "--entry", paramLabel = "KEY", description = "Show only this entry of a map state.")
-                    @Nullable
-                    String entry)
+                    @Nullable String entry)
             throws NoAnswer, InterruptedException {
         var client = client();
         JobClient.Reply reply;
@@ -392,15 +387,13 @@ public final class JobCommand {
                             paramLabel = "PATH",
                             description = "The jars and class folders of the program and its connectors, as in java"
                                     + " -cp. Gyre's own classes are those of this command.")
-                    @Nullable
-                    List<String> classPath,
+                    @Nullable List<String> classPath,
             @Parameters(
                             index = "1..*",
                             paramLabel = "ARGUMENT",
                             description = "The arguments of the method, which may take String, Path, int, long, double,"
                                     + " boolean, Duration (as PT30S) and a final String[].")
-                    @Nullable
-                    List<String> arguments)
+                    @Nullable List<String> arguments)
             throws IOException {
         var report = new JobProgram(program, arguments == null ? List.of() : arguments)
                 .check(savepoint, UserClassPath.of(classPath == null ? List.of() : classPath));

@@ -29,8 +29,7 @@ final class StoredGroups {
 
     private static final class Chain {
         /** Null if the chain is in memory from the start. */
-        @Nullable
-        Fetcher fetcher;
+        @Nullable Fetcher fetcher;
 
         long bytes;
         boolean isRequested;

@@ -53,8 +53,7 @@ final class BroadcastMap {
         Object latest = REMOVED;
 
         @SuppressWarnings("ReferenceEquality") // a placeholder
-        @Nullable
-        Object at(long time) {
+        @Nullable Object at(long time) {
             var value = latest;
             if (time < latestTime) {
                 var earlier = byTime.floorEntry(time);

@@ -70,8 +70,7 @@ public final class ExchangeOutlet extends Terminal {
         final FanOutEstimate fanOut = new FanOutEstimate();
         long sent;
 
-        @Nullable
-        Batch open;
+        @Nullable Batch open;
 
         Numbers openNumbers = Numbers.NONE;
 

@@ -40,11 +40,9 @@ final class OutstandingCalls {
 
         long deadlineNanos;
 
-        @Nullable
-        Object result;
+        @Nullable Object result;
 
-        @Nullable
-        Throwable failure;
+        @Nullable Throwable failure;
 
         Call(WaitingInputs.Input input, long watermarkBefore) {
             this.input = input;

@@ -54,8 +54,7 @@ public sealed interface QueryMessage {
             @JsonDeserialize(using = ExactJson.class) JsonNode key,
             @Nullable String state,
 
-            @JsonDeserialize(using = ExactJson.class) @Nullable
-            JsonNode entry)
+            @JsonDeserialize(using = ExactJson.class) @Nullable JsonNode entry)
             implements QueryMessage {}
 
     /**
@@ -69,6 +68,5 @@ public sealed interface QueryMessage {
             long snapshot,
             String kind,
 
-            @JsonDeserialize(using = ExactJson.class) @Nullable
-            JsonNode value) implements QueryMessage {}
+            @JsonDeserialize(using = ExactJson.class) @Nullable JsonNode value) implements QueryMessage {}
 }

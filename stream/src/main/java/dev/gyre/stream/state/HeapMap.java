@@ -10,8 +10,7 @@ final class HeapMap extends SortedEntries {
     boolean isStored;
 
     /** The keys that have been put or removed since the map was stored, or null if there are none. */
-    @Nullable
-    Set<Object> changedKeys;
+    @Nullable Set<Object> changedKeys;
 
     /** The {@linkplain SortKeys#family family} of all keys, or null if they have none and all ranks are 0. */
     private @Nullable Class<?> family;
@@ -44,8 +43,7 @@ final class HeapMap extends SortedEntries {
         return isAt(key) || find(rank(key), key);
     }
 
-    @Nullable
-    Object get(Object key) {
+    @Nullable Object get(Object key) {
         return find(key) ? value() : null;
     }
 

@@ -31,20 +31,17 @@ public interface OrderedStore extends StoreUpdates, GroupState, IncrementalState
 
         long tag();
 
-        @Nullable
-        Object value();
+        @Nullable Object value();
     }
 
     /** Returns the columns. */
     StoreLayout layout();
 
     /** Returns the selected key's value in a value column, or null if it has none. */
-    @Nullable
-    Object get(int column);
+    @Nullable Object get(int column);
 
     /** Returns the value of an entry in the selected key's map, or null if there is none. */
-    @Nullable
-    Object get(int column, Object sortKey);
+    @Nullable Object get(int column, Object sortKey);
 
     /** Returns the number of entries in the selected key's map. A store may have to count them. */
     long size(int column);
@@ -64,8 +61,7 @@ public interface OrderedStore extends StoreUpdates, GroupState, IncrementalState
      * time and key are consecutive and ordered by tag. The order of keys is unspecified but deterministic. This method is
      * called for every key group at every watermark, and must be cheap if nothing has changed.
      */
-    @Nullable
-    Timer firstTimer(int column);
+    @Nullable Timer firstTimer(int column);
 
     /** Removes the timer that {@link #firstTimer} has just returned. The selected key stays the same. */
     void pollTimer(int column);

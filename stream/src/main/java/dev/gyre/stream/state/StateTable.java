@@ -43,8 +43,7 @@ public interface StateTable extends GroupState {
     }
 
     /** Returns the value of {@code key}, or null if it has none. */
-    @Nullable
-    Object get(Object key, int hash);
+    @Nullable Object get(Object key, int hash);
 
     /**
      * Sets the value of {@code key}.

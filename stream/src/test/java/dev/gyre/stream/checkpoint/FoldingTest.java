@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import org.mockito.Mockito;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.codec.BytesOut;
@@ -23,6 +22,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.mockito.Mockito;
 
 /** Tests the folding of chains with groups of random bytes, to which each change appends some. */
 class FoldingTest {

@@ -180,8 +180,7 @@ final class Generation {
         boolean isReady;
         boolean hasLeft;
 
-        @Nullable
-        Worker worker;
+        @Nullable Worker worker;
 
         Node(int id, int knownDecisions) {
             this.id = id;

@@ -88,7 +88,7 @@ class HeapStoreTest {
     @Test
     void sectionsReproduceTheStore() {
         var increments = new AtomicInteger();
-        Seeds.each(getClass(), "store", 30, random -> {
+        Seeds.each(getClass(), "orderedStore", 30, random -> {
             var store = new HeapStore(LAYOUT);
             var copy = new HeapStore(LAYOUT);
             var model = new Model();

@@ -13,7 +13,8 @@ import java.util.stream.IntStream;
 record Event(long key, long time, int id, int number) {
     static final long SECOND = 1_000_000_000;
     static final Comparator<Event> BY_ID = Comparator.comparingInt(Event::id);
-    static final Comparator<Event> BY_TIME = Comparator.comparingLong(Event::time).thenComparing(BY_ID);
+    static final Comparator<Event> BY_TIME =
+            Comparator.comparingLong(Event::time).thenComparing(BY_ID);
 
     /** Returns up to 40 events at whole seconds around 1970, or one nanosecond earlier, where windows end. */
     static List<Event> some(Random random) {
@@ -49,7 +50,7 @@ record Event(long key, long time, int id, int number) {
         }
 
         long foreignKey() {
-            return number - 2;
+            return number - 2L;
         }
 
         int score() {

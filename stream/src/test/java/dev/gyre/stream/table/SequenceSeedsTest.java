@@ -51,7 +51,8 @@ class SequenceSeedsTest {
         SeededJob.collect("first in a while", ordered.deduplicate("for a while", Duration.ofSeconds(4)));
         SeededJob.collect("threes", ordered.countWindow("tumbling counts", 3, 3, Aggregate.toList()));
         SeededJob.collect("fives", ordered.countWindow("sliding counts", 5, 2, Aggregate.toList()));
-        SeededJob.collect("best", ordered.aggregate("top", Aggregate.top(2, BY_NUMBER)).changes());
+        SeededJob.collect(
+                "best", ordered.aggregate("top", Aggregate.top(2, BY_NUMBER)).changes());
         SeededJob.collect("ids", keyed.aggregate("in place", SORTED_IDS).changes());
         early("sliding", keyed.window(Windows.sliding(Duration.ofSeconds(15), Duration.ofSeconds(10))));
         early("spans", keyed.window(Spans.of(Duration.ofSeconds(20), Duration.ofSeconds(1))));
@@ -62,7 +63,8 @@ class SequenceSeedsTest {
         var trigger = Trigger.<Event>every(Duration.ofSeconds(6))
                 .<Event>or(Trigger.everyRecords(3))
                 .<Event>or(Trigger.when(event -> event.number() == 0));
-        SeededJob.collect(name, windows.aggregate(name + " early", SORTED_IDS, trigger).changes());
+        SeededJob.collect(
+                name, windows.aggregate(name + " early", SORTED_IDS, trigger).changes());
     }
 
     private static final Map<String, BiConsumer<List<Event>, Outputs>> PLAIN = new TreeMap<>(Map.of(
@@ -111,8 +113,14 @@ class SequenceSeedsTest {
         Optional<Object> before = Optional.empty();
         for (long time : events.stream().map(Event::time).distinct().toList()) {
             Optional<Object> after = Optional.of(
-                    isTop ? upTo(time, events).sorted(BY_NUMBER.reversed()).limit(2).toList() : ids(time, events));
-            Change.between(before, after).ifPresent(change -> out.add(events.getFirst().key(), change, time));
+                    isTop
+                            ? upTo(time, events)
+                                    .sorted(BY_NUMBER.reversed())
+                                    .limit(2)
+                                    .toList()
+                            : ids(time, events));
+            Change.between(before, after)
+                    .ifPresent(change -> out.add(events.getFirst().key(), change, time));
             before = after;
         }
     }
@@ -129,7 +137,8 @@ class SequenceSeedsTest {
         for (long second = firstStart; second < 60; second += slide) {
             long start = second * SECOND;
             long end = start + size * SECOND;
-            var inside = upTo(end - 1, events).filter(event -> event.time() >= start).toList();
+            var inside =
+                    upTo(end - 1, events).filter(event -> event.time() >= start).toList();
             if (!inside.isEmpty()) {
                 window(start, Optional.of(end), inside, out);
             }

@@ -50,12 +50,18 @@ class TableSeedsTest {
     private static void define(Table<Long, Row> lefts, Table<Long, Row> rights, Table<Long, Long> counts) {
         collect("table", lefts.changes().asTable("copy", Change::after));
         collect("scores", lefts.filter(row -> row.number() != 4).map(Row::score));
-        collect("inner", lefts.join("inner join", rights, (left, right) -> both(Optional.of(left), Optional.of(right))));
+        collect(
+                "inner",
+                lefts.join("inner join", rights, (left, right) -> both(Optional.of(left), Optional.of(right))));
         collect("outer", lefts.leftJoin("left join", rights, (left, right) -> both(Optional.of(left), right)));
         collect("full", lefts.fullJoin("full join", rights, TableSeedsTest::both));
         collect(
                 "referred",
-                lefts.join("refer", rights, Row::foreignKey, (left, right) -> both(Optional.of(left), Optional.of(right))));
+                lefts.join(
+                        "refer",
+                        rights,
+                        Row::foreignKey,
+                        (left, right) -> both(Optional.of(left), Optional.of(right))));
         collect(
                 "referred or not",
                 lefts.leftJoin("may refer", rights, Row::foreignKey, (left, right) -> both(Optional.of(left), right)));
@@ -63,7 +69,11 @@ class TableSeedsTest {
         collect("sizes", groups.count("count"));
         collect(
                 "histograms",
-                groups.fold("fold", new TreeMap<Integer, Long>(), (h, row) -> tally(h, row, 1), (h, row) -> tally(h, row, -1)));
+                groups.fold(
+                        "fold",
+                        new TreeMap<Integer, Long>(),
+                        (h, row) -> tally(h, row, 1),
+                        (h, row) -> tally(h, row, -1)));
         collect("highest", groups.top("top", 2, Row::score));
         collect("lowest", groups.bottom("bottom", 2, Row::score));
         collect(
@@ -97,15 +107,20 @@ class TableSeedsTest {
         Function<Long, Optional<Row>> referred = key -> left.apply(key).flatMap(row -> right.apply(row.foreignKey()));
         var groups = lefts.values().stream().collect(groupingBy(Row::group));
         Function<Long, Optional<List<Row>>> group = key -> Optional.ofNullable(groups.get(key));
-        var counts = leftEvents.stream().filter(event -> event.time() <= time).collect(groupingBy(Event::key, counting()));
+        var counts =
+                leftEvents.stream().filter(event -> event.time() <= time).collect(groupingBy(Event::key, counting()));
         var countRows = counts.entrySet().stream()
                 .map(count -> new Row(count.getKey(), count.getValue().intValue()))
                 .toList();
 
         var tables = new TreeMap<String, Map<Long, ?>>();
         tables.put("table", lefts);
-        tables.put("scores", table(key -> left.apply(key).filter(row -> row.number() != 4).map(Row::score)));
-        tables.put("inner", joined(key -> left.apply(key).isPresent() && right.apply(key).isPresent(), left, right));
+        tables.put(
+                "scores",
+                table(key -> left.apply(key).filter(row -> row.number() != 4).map(Row::score)));
+        tables.put(
+                "inner",
+                joined(key -> left.apply(key).isPresent() && right.apply(key).isPresent(), left, right));
         tables.put("outer", joined(lefts::containsKey, left, right));
         tables.put("full", joined(key -> lefts.containsKey(key) || rights.containsKey(key), left, right));
         tables.put("referred", joined(key -> referred.apply(key).isPresent(), left, referred));
@@ -125,7 +140,8 @@ class TableSeedsTest {
         events.stream()
                 .filter(event -> event.time() <= time)
                 .sorted(Event.BY_TIME)
-                .forEach(event -> rows.compute(event.key(), (key, old) -> event.row().orElse(null)));
+                .forEach(event ->
+                        rows.compute(event.key(), (key, old) -> event.row().orElse(null)));
         return rows;
     }
 
@@ -137,7 +153,8 @@ class TableSeedsTest {
 
     private static Map<Long, ?> joined(
             Function<Long, Boolean> hasRow, Function<Long, Optional<Row>> left, Function<Long, Optional<Row>> right) {
-        return table(key -> hasRow.apply(key) ? Optional.of(both(left.apply(key), right.apply(key))) : Optional.empty());
+        return table(
+                key -> hasRow.apply(key) ? Optional.of(both(left.apply(key), right.apply(key))) : Optional.empty());
     }
 
     private static List<Row> first(int limit, List<Row> rows, Function<Row, Integer> order) {
