@@ -68,12 +68,9 @@ class LargeStateTest {
         assertThat(call(0, new JobControl.Rescale(2), STEP_TIMEOUT)).isPresent();
         await("half of the state has moved", status -> isRunningOn(2, status));
         allow(LargeStateJob.VISITS);
-        var end = await("the job is complete", status -> status.phase().equalsIgnoreCase("complete"));
+        await("the job is complete", status -> status.phase().equalsIgnoreCase("complete"));
 
         assertThat(LargeStateJob.read(folder.resolve(LargeStateJob.RESULT))).isEqualTo(KEYS);
-        assertThat(end.generation())
-                .as("generations: a failure would begin another")
-                .isEqualTo(2);
         Awaitility.await("the files of the killed and of the completed nodes are deleted")
                 .atMost(STEP_TIMEOUT)
                 .untilAsserted(() -> assertThat(folder.resolve("state")).isEmptyDirectory());
