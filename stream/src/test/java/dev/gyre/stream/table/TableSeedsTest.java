@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -71,7 +72,7 @@ class TableSeedsTest {
                 "histograms",
                 groups.fold(
                         "fold",
-                        new TreeMap<Integer, Long>(),
+                        (Map<Integer, Long>) new TreeMap<Integer, Long>(),
                         (h, row) -> tally(h, row, 1),
                         (h, row) -> tally(h, row, -1)));
         collect("highest", groups.top("top", 2, Row::score));
@@ -93,7 +94,7 @@ class TableSeedsTest {
     }
 
     /** Works in place. */
-    private static TreeMap<Integer, Long> tally(TreeMap<Integer, Long> histogram, Row row, long amount) {
+    private static Map<Integer, Long> tally(Map<Integer, Long> histogram, Row row, long amount) {
         histogram.merge(row.number(), amount, (a, b) -> a + b == 0 ? null : a + b);
         return histogram;
     }
@@ -157,9 +158,9 @@ class TableSeedsTest {
                 key -> hasRow.apply(key) ? Optional.of(both(left.apply(key), right.apply(key))) : Optional.empty());
     }
 
-    private static List<Row> first(int limit, List<Row> rows, Function<Row, Integer> order) {
+    private static List<Row> first(int limit, List<Row> rows, ToIntFunction<Row> order) {
         return rows.stream()
-                .sorted(Comparator.comparing(order).thenComparing(Row::key))
+                .sorted(Comparator.comparingInt(order).thenComparingLong(Row::key))
                 .limit(limit)
                 .toList();
     }
