@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.Upgrade.Program;
 import dev.gyre.stream.api.Aggregate;
+import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.CompatibilityReport.Verdict;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Spans;
 import dev.gyre.stream.api.State;
+import dev.gyre.stream.api.Trigger;
 import dev.gyre.stream.api.WindowResult;
+import dev.gyre.stream.api.WindowUpdate;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import java.io.IOException;
@@ -24,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -251,6 +255,11 @@ class AllowedChangesTest {
     /** Joins the odd numbers of one source with the even numbers of another. */
     private static Program joining(
             boolean isSwapped, Function<Joined<String, Long, Long>, Joined.Pairs<String, Long, Long>> matching) {
+        return joined(isSwapped, joined -> matching.apply(joined).with("n", (left, right) -> left + " and " + right));
+    }
+
+    private static Program joined(
+            boolean isSwapped, Function<Joined<String, Long, Long>, KeyedStream<String, String>> join) {
         return (flow, run) -> {
             var odd = timed(flow.source("a", run.source()))
                     .filter(number -> number % 2 == 1)
@@ -258,9 +267,7 @@ class AllowedChangesTest {
             var even = timed(flow.source("b", run.source()))
                     .filter(number -> number % 2 == 0 && number != 4)
                     .keyBy("all", number -> "all");
-            matching.apply(isSwapped ? even.join(odd) : odd.join(even))
-                    .with("n", (left, right) -> left + " and " + right)
-                    .sink("out", run.sink());
+            join.apply(isSwapped ? even.join(odd) : odd.join(even)).sink("out", run.sink());
         };
     }
 
@@ -269,6 +276,37 @@ class AllowedChangesTest {
     }
 
     private static final Program JOINING = within(false, 9);
+
+    private static Program leftOuter(int seconds) {
+        return joined(
+                false,
+                joined -> joined.within(ofSeconds(seconds), ofSeconds(seconds))
+                        .leftOuter("n", (left, right) -> left + " and " + right.orElse(0L)));
+    }
+
+    /** Counts in windows with a trigger, and emits the final results. */
+    private static Program triggered(int records) {
+        return simple(numbers -> timed(numbers)
+                .keyBy("all", number -> "all")
+                .window(TEN_SECONDS)
+                .aggregate("n", Aggregate.count(), Trigger.everyRecords(records))
+                .filter(WindowUpdate::isFinal)
+                .changes()
+                .map(Change::row)
+                .map(row -> Upgrade.number(row.start()) + "-" + Upgrade.number(row.end()) + ": " + row.value()));
+    }
+
+    private static Program batches(int size, int slide) {
+        return simple(
+                numbers -> numbers.keyBy("all", number -> "all").countWindow("n", size, slide, Aggregate.count()));
+    }
+
+    /** Leaves out the numbers of the first run, whose calls may or may not be repeated. */
+    private static Program lookingUp(int maxCalls, Duration timeout) {
+        return simple(numbers -> numbers.keyBy("all", number -> "all")
+                .mapAsync("n", maxCalls, timeout, CompletableFuture::completedFuture)
+                .filter(number -> number > 12));
+    }
 
     /** Counts the numbers of one source, and sums those of another. */
     private static Program twoBranches(String counted, String summed, boolean isReordered) {
@@ -634,6 +672,32 @@ class AllowedChangesTest {
                         "interval join"));
         row("narrow the bounds of an interval join", kept(JOINING, within(false, 1), List.of("13 and 12")));
         row("widen the bounds of an interval join", refused(JOINING, within(false, 20), "\"n\"", "PT9S", "PT20S"));
+        row(
+                "change an outer join into another outer join",
+                kept(
+                        leftOuter(1),
+                        joined(
+                                false,
+                                joined -> joined.within(ofSeconds(1), ofSeconds(1))
+                                        .fullOuter("n", (left, right) -> left.orElse(0L) + " and " + right.orElse(0L))),
+                        List.of("13 and 12", "21 and 0")));
+        row(
+                "change an inner join into an outer one or back, or the bounds of an outer join",
+                refused(JOINING, leftOuter(9), "\"n\" has kind"),
+                refused(leftOuter(9), JOINING, "\"n\" has kind"),
+                refused(leftOuter(9), leftOuter(1), "\"n\"", "PT9S", "PT1S"));
+        row("change the trigger of a window", kept(triggered(2), triggered(5), WINDOWS_CONTINUED));
+        row(
+                "add or remove the trigger of a window",
+                refused(TUMBLING, triggered(2), "\"n\" has kind"),
+                refused(triggered(2), TUMBLING, "\"n\" has kind"));
+        row(
+                "change the size or slide of a count window",
+                refused(batches(3, 3), batches(4, 3), "\"n\"", "4 records every 3"),
+                refused(batches(3, 3), batches(3, 1), "\"n\"", "3 records every 1"));
+        row(
+                "change the limit or the timeout of `mapAsync`",
+                kept(lookingUp(1, PATIENCE), lookingUp(5, PATIENCE.multipliedBy(2)), List.of("13", "21")));
         row(
                 "change the time to live of a `ttlMap`",
                 kept(expiring(5), expiring(200), List.of("2", "2", "3")),

@@ -80,7 +80,7 @@ class BadRequestsTest {
                 .isEqualTo(
                         "no endpoint at \"" + path
                                 + "\"; the endpoints are GET /status, POST /snapshot, POST /rescale with"
-                                + " workers or onto, POST /suspend, POST /resume, POST /savepoint with folder, GET /graph, GET /graph.svg, GET /metrics, GET /metrics.json, GET /metrics.svg, GET /");
+                                + " workers or onto, POST /suspend, POST /resume, POST /savepoint with folder, GET /graph, GET /graph.svg, GET /metrics, GET /metrics.json, GET /metrics.svg, GET /query with operator or key or state or entry, GET /");
     }
 
     @ParameterizedTest
