@@ -1,5 +1,6 @@
 package dev.gyre.bench.stateful;
 
+import dev.gyre.bench.stateful.engine.Engine;
 import dev.gyre.bench.stateful.flink.FlinkEngine;
 import java.util.Locale;
 

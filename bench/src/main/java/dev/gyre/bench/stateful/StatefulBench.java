@@ -4,6 +4,8 @@ import dev.gyre.bench.AbstractBenchCommand;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.nexmark.queries.Query;
+import dev.gyre.bench.stateful.engine.Engine;
+import dev.gyre.bench.stateful.engine.LargeState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,8 +2,12 @@ package dev.gyre.bench.stateful;
 
 import dev.gyre.bench.nexmark.Generator;
 import dev.gyre.bench.nexmark.queries.Query;
-import dev.gyre.bench.stateful.Meter.Mark;
-import dev.gyre.bench.stateful.Meter.Metered;
+import dev.gyre.bench.stateful.engine.Digest;
+import dev.gyre.bench.stateful.engine.Engine;
+import dev.gyre.bench.stateful.engine.LargeState;
+import dev.gyre.bench.stateful.engine.Meter;
+import dev.gyre.bench.stateful.engine.Meter.Mark;
+import dev.gyre.bench.stateful.engine.Meter.Metered;
 import java.io.IOException;
 import java.io.Serializable;
 import java.nio.file.Files;

@@ -3,6 +3,9 @@ package dev.gyre.bench.stateful;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.bench.nexmark.queries.Query;
+import dev.gyre.bench.stateful.engine.Digest;
+import dev.gyre.bench.stateful.engine.LargeState;
+import dev.gyre.bench.stateful.engine.Meter;
 import dev.gyre.stream.api.Change;
 import java.io.OutputStream;
 import java.io.PrintStream;

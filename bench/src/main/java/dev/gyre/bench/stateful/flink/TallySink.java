@@ -1,6 +1,6 @@
 package dev.gyre.bench.stateful.flink;
 
-import dev.gyre.bench.stateful.Meter;
+import dev.gyre.bench.stateful.engine.Meter;
 import org.apache.flink.api.connector.sink2.Sink;
 import org.apache.flink.api.connector.sink2.SinkWriter;
 import org.apache.flink.api.connector.sink2.WriterInitContext;

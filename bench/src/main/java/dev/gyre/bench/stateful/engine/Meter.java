@@ -1,4 +1,4 @@
-package dev.gyre.bench.stateful;
+package dev.gyre.bench.stateful.engine;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.gyre.bench.Input;
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 public final class Meter {
     /** A point in the course of a job. */
-    enum Mark {
+    public enum Mark {
         STARTED,
         LOADED,
         INPUT_READ,
@@ -34,7 +34,7 @@ public final class Meter {
     }
 
     /** The time between two marks. */
-    record Span(double seconds, double cpuSeconds) implements Serializable {}
+    public record Span(double seconds, double cpuSeconds) implements Serializable {}
 
     private static final OperatingSystemMXBean PROCESS =
             ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
@@ -44,22 +44,22 @@ public final class Meter {
 
     private Meter() {}
 
-    static void reset() {
+    public static void reset() {
         MOMENTS.clear();
         TALLIES.clear();
         progress = 0;
     }
 
     /** Notes the time, unless the mark has been reached before. */
-    static void reach(Mark mark) {
+    public static void reach(Mark mark) {
         MOMENTS.computeIfAbsent(mark, absent -> Moment.now());
     }
 
-    static boolean hasReached(Mark mark) {
+    public static boolean hasReached(Mark mark) {
         return MOMENTS.containsKey(mark);
     }
 
-    static Span between(Mark from, Mark to) {
+    public static Span between(Mark from, Mark to) {
         return new Span((at(to).nanos() - at(from).nanos()) / 1e9, (at(to).cpuNanos() - at(from).cpuNanos()) / 1e9);
     }
 
@@ -72,11 +72,11 @@ public final class Meter {
     }
 
     /** Returns the share of the input that has been read. */
-    static double progress() {
+    public static double progress() {
         return progress;
     }
 
-    static Digest digest() {
+    public static Digest digest() {
         return new Digest(sum(Tally.ROWS), sum(Tally.CHECKSUM));
     }
 
@@ -121,7 +121,7 @@ public final class Meter {
     }
 
     /** An input that notes when it is first read, how far it is, and when its last partition ends. */
-    record Metered<T>(Input<T> input) implements Input<T> {
+    public record Metered<T>(Input<T> input) implements Input<T> {
         @Override
         public long length() {
             return input.length();

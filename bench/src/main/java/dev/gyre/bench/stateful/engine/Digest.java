@@ -1,4 +1,4 @@
-package dev.gyre.bench.stateful;
+package dev.gyre.bench.stateful.engine;
 
 import java.io.Serializable;
 
@@ -8,4 +8,4 @@ import java.io.Serializable;
  * @param rows the number of rows, which for an updating result is that of its final table
  * @param checksum the sum of the hashes of these rows
  */
-record Digest(long rows, long checksum) implements Serializable {}
+public record Digest(long rows, long checksum) implements Serializable {}

@@ -1,4 +1,4 @@
-package dev.gyre.bench.stateful;
+package dev.gyre.bench.stateful.engine;
 
 import dev.gyre.bench.Input;
 import dev.gyre.bench.nexmark.Event;

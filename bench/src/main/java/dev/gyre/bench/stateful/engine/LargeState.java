@@ -1,7 +1,7 @@
-package dev.gyre.bench.stateful;
+package dev.gyre.bench.stateful.engine;
 
 import dev.gyre.bench.Input;
-import dev.gyre.bench.stateful.Meter.Mark;
+import dev.gyre.bench.stateful.engine.Meter.Mark;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LargeState(int keys, long updates) implements Input<Long> {
     /** The size of a value. */
-    static final int VALUE_BYTES = 1_000;
+    public static final int VALUE_BYTES = 1_000;
 
     @Override
     public long length() {
@@ -71,7 +71,7 @@ public record LargeState(int keys, long updates) implements Input<Long> {
     }
 
     /** Computes the digest of the correct results without an engine. */
-    Digest expected() {
+    public Digest expected() {
         Meter.reset();
         var tally = Meter.newTally();
         var versions = new int[keys];
