@@ -126,7 +126,7 @@ public final class Timestamps<T> {
      *         .maxOutOfOrderness(Duration.ofSeconds(5));
      * }</pre>
      *
-     * <p>The watermark goes on from where it stood when the last partition became idle, in steps of 50 ms. It does not
+     * <p>The watermark resumes from where it stood when the last partition became idle, in steps of 50 ms. It does not
      * depend on the time of day, and does not advance before the first record, while a source cannot be read, or while the
      * job is stopped. It never goes back, so the records that end the silence are late if their timestamps have fallen
      * behind the clock by more than {@code timeout} plus the allowed out-of-orderness.

@@ -166,7 +166,7 @@ final class RowCache {
         }
     }
 
-    /** Has a log trimmed at the end of the current write-back. */
+    /** Schedules a log to be trimmed at the end of the current write-back. */
     void trimLater(ChangeLog log) {
         if (!appended.contains(log)) {
             appended.add(log);

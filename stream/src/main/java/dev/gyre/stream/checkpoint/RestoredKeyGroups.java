@@ -77,7 +77,7 @@ final class RestoredKeyGroups {
         rekeysAll = true;
     }
 
-    /** Has every worker read all groups of an operator, and pass them to it as in re-keying. */
+    /** Makes every worker read all groups of an operator, and pass them to it as in re-keying. */
     void readEverywhere(String operator) {
         modes.put(operator, Mode.REKEY);
     }

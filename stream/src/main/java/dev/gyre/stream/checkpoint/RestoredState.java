@@ -137,7 +137,7 @@ public final class RestoredState {
         return keyGroups.needs(keyGroup, assignment, worker);
     }
 
-    /** Has this worker read the maps of all broadcasts, whoever has stored them. Call this before {@link #needs}. */
+    /** Makes this worker read all broadcast maps, whichever worker stored them. Call this before {@link #needs}. */
     public void readBroadcastsOf(Plan plan) {
         Broadcasts.stateNames(plan).forEach(keyGroups::readEverywhere);
     }

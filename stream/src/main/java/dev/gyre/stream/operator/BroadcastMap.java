@@ -32,7 +32,7 @@ final class BroadcastMap {
 
     private final TreeMap<Object, Versions> sorted = new TreeMap<>(SortKeys::compare);
 
-    /** The same entries, for faster look-ups. */
+    /** A hash index of the entries, for faster lookups. */
     private final Map<Object, Versions> hashed = new LinkedHashMap<>();
 
     /** The times at which a version is replaced by a later one, earliest first. There is one for each such version. */

@@ -2,10 +2,10 @@ package dev.gyre.stream.operator;
 
 /** The updates of a broadcast that a record sees, and so the way in which the broadcast holds back the watermark. */
 public enum BroadcastMode {
-    /** Those that have arrived. The watermark ignores the broadcast. */
+    /** A record sees the updates that have arrived. The watermark ignores the broadcast. */
     ON_ARRIVAL,
 
-    /** Those up to the record's timestamp. The watermark is the lower of both inputs'. */
+    /** A record sees the updates up to its timestamp. The watermark is the lower of both inputs'. */
     BY_TIME,
 
     /** All. The watermark waits for the end of the broadcast. */

@@ -8,7 +8,7 @@ public final class KeyTypes {
     /** The name of a {@link dev.gyre.stream.api.SubKey}. */
     public static final String SUB_KEY = TypeTree.SUB_KEY;
 
-    /** The last position of a list that is told apart from those before it. */
+    /** The last position of a list that is distinguished from the earlier ones. */
     private static final int LAST_INDEX = 8;
 
     private final TypeTree tree;
