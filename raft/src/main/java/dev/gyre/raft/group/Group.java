@@ -701,6 +701,9 @@ public final class Group<E> implements JoiningReplica<E> {
         parts.damageReporter.update(logWriter.damages(), lackingEntries(parts.core));
         parts.proposals.expire(now, leadership.role());
         parts.proposals.resend(leadership, now);
+        if (parts.proposals.takeSkipCheck(now)) {
+            abandonSkippedWhenCaughtUp(parts.proposals);
+        }
         if (!reads.isEmpty()) {
             reads.expire(now, admission::readTimeoutReason);
         }
@@ -724,6 +727,18 @@ public final class Group<E> implements JoiningReplica<E> {
         }
         updateMonitoring();
         requestTurnEnd();
+    }
+
+    /**
+     * Abandons the proposals that are still missing after a read, which delivers the entries that follow the snapshot. If
+     * the read fails, they are abandoned too, because an unknown outcome is always correct.
+     */
+    private void abandonSkippedWhenCaughtUp(ProposalRouter<E> proposals) {
+        // A read completes in the middle of a delivery, whose next entries would overtake the outcomes.
+        read().whenDone(outcome -> loop.signal(() -> {
+            proposals.abandonSkipped();
+            requestTurnEnd();
+        }));
     }
 
     private static long lackingEntries(RaftCore<?> core) {

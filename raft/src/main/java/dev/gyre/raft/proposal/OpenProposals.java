@@ -111,6 +111,17 @@ final class OpenProposals<E> {
         }
     }
 
+    /** Returns whether any open proposal matches {@code test}. */
+    boolean anyMatch(Predicate<Open<E>> test) {
+        for (long ticket = first; ticket < next; ticket++) {
+            var open = find(ticket);
+            if (open != null && test.test(open)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Passes all open proposals to {@code action}, oldest first. */
     void forEach(Consumer<Open<E>> action) {
         for (long ticket = first; ticket < next; ticket++) {

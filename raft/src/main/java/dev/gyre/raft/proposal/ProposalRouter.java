@@ -22,6 +22,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>the committed log, which either contains the proposal or reaches a later term without it;
  *   <li>the leader, which reports the proposals that it did not accept;
  *   <li>the local core, if the proposal was appended here;
+ *   <li>a snapshot that may include the forwarded proposal. Its outcome is unknown, unless it appears in the entries
+ *       that follow;
  *   <li>the timeout. The proposal has failed if it never left the queue, and otherwise its outcome is unknown.
  * </ul>
  *
@@ -87,6 +90,9 @@ public final class ProposalRouter<E> {
 
     /** The oldest ticket that may be open at the current leader. Older ones say nothing about its responsiveness. */
     private long sinceLeaderTicket;
+
+    /** The time of the next {@linkplain #takeSkipCheck check} for proposals that a snapshot has skipped. */
+    private OptionalLong skipCheckNanos = OptionalLong.empty();
 
     private boolean isClosed;
     private long proposedCount;
@@ -438,6 +444,33 @@ public final class ProposalRouter<E> {
     public void snapshotReached(long term) {
         open.forEach(one -> one.mayBeInSnapshot |= one.stage == Stage.FORWARDED && one.term <= term);
         termReached(term);
+        if (skipCheckNanos.isEmpty() && open.anyMatch(one -> one.mayBeInSnapshot)) {
+            // The delay lets the proposals that were on their way to the leader be committed first.
+            skipCheckNanos = OptionalLong.of(
+                    loop.nowNanos() + options.settings().timing().electionTimeoutMinNanos());
+        }
+    }
+
+    /**
+     * Returns whether proposals that a snapshot may include are overdue, at most once for each snapshot. The caller then
+     * has to catch up with the leader, and call {@link #abandonSkipped}.
+     */
+    public boolean takeSkipCheck(long nowNanos) {
+        if (skipCheckNanos.isEmpty() || nowNanos - skipCheckNanos.getAsLong() < 0) {
+            return false;
+        }
+        skipCheckNanos = OptionalLong.empty();
+        return open.anyMatch(one -> one.mayBeInSnapshot);
+    }
+
+    /**
+     * Reports the proposals that a snapshot may include as unknown. If it does include one, there will be no news of it:
+     * its entry is never delivered, and the leader ignores it as a duplicate when it is resent.
+     */
+    public void abandonSkipped() {
+        open.closeIf(
+                one -> one.mayBeInSnapshot,
+                skipped -> reportAhead(skipped.proposer, new RaftEvent.ProposalUnknown<>(skipped.value, SKIPPED)));
     }
 
     /** Handles a notice of the core. */
