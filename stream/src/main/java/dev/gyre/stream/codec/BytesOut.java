@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.zip.CRC32C;
@@ -20,6 +21,12 @@ public final class BytesOut {
     public static final int MAX_BYTES = Integer.MAX_VALUE - 64;
 
     private static final int FIRST_BYTES = 256;
+
+    /** The length from which two temporary copies of a string take less time than a loop over its characters. */
+    private static final int MIN_BULK_CHARS = 24;
+
+    /** The length above which such copies would need too much memory. */
+    private static final int MAX_BULK_CHARS = 1 << 16;
 
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -157,7 +164,8 @@ public final class BytesOut {
      */
     public void writeString(String text) {
         int before = size;
-        if (!writeAscii(text)) {
+        boolean isBulk = text.length() >= MIN_BULK_CHARS && text.length() <= MAX_BULK_CHARS;
+        if (!(isBulk ? writeAsciiInBulk(text) : writeAscii(text))) {
             size = before;
             long length = LosslessUtf8.length(text);
             writeVarint(length);
@@ -182,6 +190,17 @@ public final class BytesOut {
         }
         size = at + length;
         return bits < 0x80;
+    }
+
+    /** Like {@link #writeAscii}, but with methods of the JDK that handle many characters per instruction. */
+    private boolean writeAsciiInBulk(String text) {
+        byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+        // The length alone does not tell, since an unpaired surrogate has become a question mark.
+        boolean isAscii = utf8.length == text.length() && new String(utf8, StandardCharsets.ISO_8859_1).equals(text);
+        if (isAscii) {
+            writeBytes(utf8);
+        }
+        return isAscii;
     }
 
     /** Appends {@code count} bytes for the caller to fill in through {@link #array}, and returns their index. */

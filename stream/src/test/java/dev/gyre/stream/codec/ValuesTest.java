@@ -34,6 +34,16 @@ class ValuesTest {
     }
 
     @Test
+    void stringsOfAnyLengthComeBackAsTheyWere() {
+        for (int length : new int[] {0, 22, 23, 24, 300, 65_535, 65_536}) {
+            for (var end : List.of("", "?", "é", "漢", "😀", "\ud800", "\udc00")) {
+                var text = "x".repeat(length) + end;
+                assertThat(value(bytes(text))).isEqualTo(text);
+            }
+        }
+    }
+
+    @Test
     void arraysComeBackAsTheyWere() {
         assertThat(value(bytes(new byte[] {1, -1}))).isEqualTo(new byte[] {1, -1});
         assertThat(value(bytes(new long[] {1, Long.MIN_VALUE}))).isEqualTo(new long[] {1, Long.MIN_VALUE});
