@@ -15,7 +15,11 @@ final class CacheBudget {
     /** The minimum is calculated for at least the default number of key groups, which begin to fill one by one. */
     private static final int EXPECTED_CACHES = 1024;
 
+    /** Filters may take one part in this many. That is enough for a key for every ten bytes of the budget. */
+    private static final int FILTER_DIVISOR = 4;
+
     private final long budgetBytes;
+    private long filterBytes;
     private long grantedBytes;
     private int holders;
 
@@ -27,9 +31,10 @@ final class CacheBudget {
     synchronized long exchange(long held, long needed) {
         giveBack(held);
         long wanted = needed + Math.max(MIN_STEP_BYTES, needed / 4);
-        long share = budgetBytes / (holders + 1);
-        long minimum = budgetBytes / 2 / Math.max(holders + 1, EXPECTED_CACHES);
-        long free = budgetBytes - grantedBytes;
+        long forRows = budgetBytes - filterBytes;
+        long share = forRows / (holders + 1);
+        long minimum = forRows / 2 / Math.max(holders + 1, EXPECTED_CACHES);
+        long free = forRows - grantedBytes;
         long granted = wanted <= free ? wanted : Math.clamp(Math.min(wanted, free), minimum, share);
         grantedBytes += granted;
         holders += granted > 0 ? 1 : 0;
@@ -39,5 +44,16 @@ final class CacheBudget {
     synchronized void giveBack(long held) {
         grantedBytes -= held;
         holders -= held > 0 ? 1 : 0;
+    }
+
+    /** Takes bytes for a {@linkplain EvictedKeys filter} from the caches, and returns false if filters have no room left. */
+    synchronized boolean reserveFilter(long bytes) {
+        boolean fits = filterBytes + bytes <= budgetBytes / FILTER_DIVISOR;
+        filterBytes += fits ? bytes : 0;
+        return fits;
+    }
+
+    synchronized void releaseFilter(long bytes) {
+        filterBytes -= bytes;
     }
 }

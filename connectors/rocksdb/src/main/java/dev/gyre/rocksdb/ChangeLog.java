@@ -4,6 +4,7 @@ import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.ValueWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The changes of one key group since its last snapshot, as the bytes of an incremental section. An entry that was changed
@@ -15,6 +16,12 @@ final class ChangeLog {
 
     /** The most bytes in memory while many rows are written back. */
     private static final int MAX_BUSY_BYTES = 256 << 10;
+
+    /** The most chunks that are in memory while they are read. Few have more than {@link #MAX_BUSY_BYTES}. */
+    private static final int CHUNKS_AT_ONCE = 32;
+
+    /** Waking a thread costs about as much as reading a chunk from the file cache. */
+    private static final int CHUNKS_PER_THREAD = 3;
 
     private final Database database;
     private final List<LogFiles.Chunk> chunks = new ArrayList<>();
@@ -64,10 +71,19 @@ final class ChangeLog {
     }
 
     void copyTo(ValueWriter out) {
-        for (var chunk : chunks) {
-            out.append(database.read(chunk), 0, chunk.length());
+        for (int from = 0; from < chunks.size(); from += CHUNKS_AT_ONCE) {
+            copy(chunks.subList(from, Math.min(from + CHUNKS_AT_ONCE, chunks.size())), out);
         }
         out.append(tail.toBytes(), 0, tail.size());
+    }
+
+    /** Reads chunks concurrently, since they are scattered among those of the other key groups. */
+    private void copy(List<LogFiles.Chunk> some, ValueWriter out) {
+        var read = new ConcurrentHashMap<LogFiles.Chunk, byte[]>();
+        database.readers().tryEach(some, CHUNKS_PER_THREAD, chunk -> read.put(chunk, database.read(chunk)));
+        for (var chunk : some) {
+            out.append(read.computeIfAbsent(chunk, database::read), 0, chunk.length());
+        }
     }
 
     void discard() {

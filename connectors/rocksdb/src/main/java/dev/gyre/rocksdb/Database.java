@@ -6,10 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Set;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -66,22 +63,10 @@ final class Database implements AutoCloseable {
     /** A disk with less room is reported as full, since Java gives no reason for a failed write. */
     private static final long FULL_BELOW_BYTES = 1 << 20;
 
-    /** The most concurrent reads besides those of the workers: about what it takes to keep an SSD busy. */
-    private static final int READERS = 16;
-
     /** The share of garbage in the files of large values from which compactions move the live ones. */
     private static final double MAX_BLOB_GARBAGE = 0.2;
 
-    /** A task that finds no room in the queue is dropped, because its worker does the work itself. */
-    private final ThreadPoolExecutor readers = new ThreadPoolExecutor(
-            READERS,
-            READERS,
-            0,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(READERS),
-            Thread.ofPlatform().name("gyre-state-reader-", 0).daemon().factory(),
-            new ThreadPoolExecutor.DiscardPolicy());
-
+    private final ReaderPool readers = new ReaderPool();
     private final AtomicLong writtenBytes = new AtomicLong();
     private final long bufferBytes;
     private volatile boolean collectsBlobs;
@@ -187,11 +172,8 @@ final class Database implements AutoCloseable {
         }
     }
 
-    /** Offers a task to at most {@code threads} reader threads. Any of them may run it late, or not at all. */
-    void help(int threads, Runnable task) {
-        for (int i = Math.min(threads, READERS); i > 0; i--) {
-            readers.execute(task);
-        }
+    ReaderPool readers() {
+        return readers;
     }
 
     /** Writes that take effect together, at the latest in {@link #commit}. */
@@ -339,7 +321,7 @@ final class Database implements AutoCloseable {
     byte[] read(LogFiles.Chunk chunk) {
         check();
         try {
-            return logs.read(chunk);
+            return chunk.read();
         } catch (IOException e) {
             throw failed(e);
         }
@@ -394,7 +376,7 @@ final class Database implements AutoCloseable {
     }
 
     private void release() {
-        readers.shutdown();
+        readers.close();
         resources.forEach(RocksObject::close);
         try {
             logs.close();

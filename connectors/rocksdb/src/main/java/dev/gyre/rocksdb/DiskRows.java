@@ -35,6 +35,9 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
     /** In the order of insertion, since that of hash codes may differ between runs. */
     private final Map<Object, R> cached = new LinkedHashMap<>();
 
+    /** Includes the keys of all stored rows that are not cached. */
+    private final EvictedKeys evicted;
+
     /** The row that was looked up last. It is pinned. */
     private @Nullable R current;
 
@@ -60,6 +63,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
         this.codec = codec;
         this.database = cache.database();
         this.range = database.newRange();
+        this.evicted = new EvictedKeys(cache.budget());
     }
 
     /** Returns the row of a key with the given stored value, or a vacant one for null. */
@@ -98,7 +102,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
 
     private R load(Object key) {
         var rowKey = uncachedRows == 0 ? null : codec.rowKey(range, key);
-        return add(key, rowKey, rowKey == null ? null : database.get(rowKey));
+        return add(key, rowKey, rowKey != null && evicted.mayContain(rowKey) ? database.get(rowKey) : null);
     }
 
     @Override
@@ -108,10 +112,13 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
 
     /** Returns the row to read for {@link #install}, or null if that is not needed, or the cache has no room for it. */
     final byte @Nullable [] reserve(Object key) {
-        boolean isWanted = uncachedRows > 0
-                && !cached.containsKey(key)
+        if (uncachedRows == 0 || cached.containsKey(key)) {
+            return null;
+        }
+        var rowKey = codec.rowKey(range, key);
+        boolean isWanted = evicted.mayContain(rowKey)
                 && cache.reserve(Row.OVERHEAD_BYTES + Row.HEAP_PER_BYTE * (keyRowBytes / storedRows));
-        return isWanted ? codec.rowKey(range, key) : null;
+        return isWanted ? rowKey : null;
     }
 
     /** Caches a row that was read ahead of its record. */
@@ -172,7 +179,10 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
 
     final void forget(KeyRow row) {
         cached.remove(row.key);
-        uncachedRows += Integer.signum(row.storedBytes);
+        if (row.storedBytes > 0) {
+            uncachedRows++;
+            evicted.add(rowKey(row));
+        }
     }
 
     /** Returns all rows if the cache has them. */
@@ -333,6 +343,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
         }
         storedRows = 0;
         uncachedRows = 0;
+        evicted.clear();
     }
 
     /** The state at one point in time. All rows must have been written back when it is created. */

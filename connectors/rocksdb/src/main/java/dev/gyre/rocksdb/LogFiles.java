@@ -45,7 +45,20 @@ final class LogFiles implements Closeable {
     }
 
     /** The place of some bytes. */
-    record Chunk(Segment segment, long offset, int length, int crc) {}
+    record Chunk(Segment segment, long offset, int length, int crc) {
+        /** Reads the bytes of a chunk that has not been released. It opens the file anew, so that reads need no lock. */
+        byte[] read() throws IOException {
+            var bytes = new byte[length];
+            try (var file = new RandomAccessFile(segment.path.toFile(), "r")) {
+                file.seek(offset);
+                file.readFully(bytes);
+            }
+            if (LogFiles.crc(bytes) != crc) {
+                throw new IOException("checksum mismatch in " + segment.path + " at offset " + offset);
+            }
+            return bytes;
+        }
+    }
 
     LogFiles(Path directory) {
         this.directory = directory;
@@ -64,16 +77,6 @@ final class LogFiles implements Closeable {
         current.size += bytes.length;
         current.chunks++;
         return chunk;
-    }
-
-    synchronized byte[] read(Chunk chunk) throws IOException {
-        var bytes = new byte[chunk.length];
-        chunk.segment.file.seek(chunk.offset);
-        chunk.segment.file.readFully(bytes);
-        if (crc(bytes) != chunk.crc) {
-            throw new IOException("checksum mismatch in " + chunk.segment.path + " at offset " + chunk.offset);
-        }
-        return bytes;
     }
 
     private static int crc(byte[] bytes) {

@@ -33,7 +33,8 @@ final class RowCache {
     private final List<ChangeLog> appended = new ArrayList<>(1);
 
     /** The view that is being made of the group, in which tables register instead of writing themselves. */
-    @Nullable FrozenGroup freezing;
+    @Nullable
+    FrozenGroup freezing;
 
     RowCache(Database database, CacheBudget budget) {
         this.database = database;
@@ -42,6 +43,10 @@ final class RowCache {
 
     Database database() {
         return database;
+    }
+
+    CacheBudget budget() {
+        return budget;
     }
 
     /** Returns the estimated heap that the rows take. */
