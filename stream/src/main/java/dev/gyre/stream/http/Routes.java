@@ -196,7 +196,7 @@ final class Routes implements HttpHandler {
     private String list() {
         var all = new ArrayList<String>();
         routes.forEach((path, route) -> all.add(route.method + " " + path
-                + (route.parameters.isEmpty() ? "" : " with " + String.join(" or ", route.parameters))));
+                + (route.parameters.isEmpty() ? "" : " (" + String.join(", ", route.parameters) + ")")));
         return String.join(", ", all);
     }
 

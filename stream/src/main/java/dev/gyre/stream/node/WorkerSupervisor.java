@@ -425,7 +425,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 settings.watcher().resumed();
             }
             case Decision.Resumed resumed -> {}
-            case Decision.Refused(var reason) -> log.debug("{}: refused: {}", node.nodeId(), reason);
+            case Decision.Refused(var reason) -> log.debug("{}: no action: {}", node.nodeId(), reason);
         }
     }
 

@@ -77,10 +77,11 @@ class BadRequestsTest {
     @ValueSource(strings = {"/stat", "/status/", "/graph.png"})
     void unknownPathIsAnsweredWithThoseThatThereAre(String path) throws Exception {
         assertThat(ServedJob.problem(job.get(path), 404))
-                .isEqualTo(
-                        "no endpoint at \"" + path
-                                + "\"; the endpoints are GET /status, POST /snapshot, POST /rescale with"
-                                + " workers or onto, POST /suspend, POST /resume, POST /savepoint with folder, GET /graph, GET /graph.svg, GET /metrics, GET /metrics.json, GET /metrics.svg, GET /query with operator or key or state or entry, GET /");
+                .isEqualTo("no endpoint at \"" + path
+                        + "\"; the endpoints are GET /status, POST /snapshot, POST /rescale"
+                        + " (workers, onto), POST /suspend, POST /resume, POST /savepoint (folder), GET /graph,"
+                        + " GET /graph.svg, GET /metrics, GET /metrics.json, GET /metrics.svg, GET /query"
+                        + " (operator, key, state, entry), GET /");
     }
 
     @ParameterizedTest
