@@ -230,7 +230,16 @@ class OnErrorTest {
                             throw new StorageException(StorageException.Kind.FULL, "the disk is full");
                         }))))
                 .hasMessageContaining("\"out\" has failed once")
-                .hasMessageContaining("the disk is full");
+                .hasMessageContaining("the disk is full")
+                .hasMessageNotContaining("onError");
+    }
+
+    @Test
+    void failureOfOneRecordSuggestsOnError() {
+        assertThatThrownBy(() -> run(flow -> flow.source("in", Sources.of(POISON))
+                        .inspect(OnErrorTest::check)
+                        .discard()))
+                .hasMessageEndingWith("Fix the cause, or skip such records with onError(…)");
     }
 
     @Test

@@ -4,6 +4,8 @@ import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.checkpoint.UnreadableSnapshot;
+import dev.gyre.stream.operator.FailedRecordSkipper;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -95,7 +97,9 @@ final class FailureEscalator {
                 return Optional.of(
                         new PermanentFailure(failure.operator(), "has failed" + at + ": " + reason(failure), thrown));
             }
-            var advice = at.isEmpty() ? "" : " Fix the cause, or skip such records with onError(…)";
+            boolean isSkippable = !at.isEmpty()
+                    && !FailedRecordSkipper.isFatal(Objects.requireNonNullElse(failure.getCause(), failure));
+            var advice = isSkippable ? " Fix the cause, or skip such records with onError(…)" : "";
             long tries = settings.restarts() * (isOutage(failure) ? (long) OUTAGE_FACTOR : 1);
             return failuresSinceSnapshot <= tries
                     ? Optional.empty()

@@ -90,7 +90,7 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
      * Returns whether a failure is not the fault of one record, such as a full heap or disk, and so must not be
      * skipped.
      */
-    static boolean isFatal(Throwable thrown) {
+    public static boolean isFatal(Throwable thrown) {
         return (thrown instanceof VirtualMachineError && !(thrown instanceof StackOverflowError))
                 || thrown instanceof StorageException
                 || PermanentFailure.in(thrown).isPresent();
