@@ -1,13 +1,15 @@
 package dev.gyre.rocksdb;
 
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.state.DueTable;
 import dev.gyre.stream.state.GroupState;
-import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.OrderedStore;
 import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.state.StoreLayout;
 import dev.gyre.stream.state.ValueFormat;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** The backend on one database. Each table or store that it creates is a key group, with a cache of its own. */
@@ -17,7 +19,7 @@ record DiskBackend(Database database, CacheBudget budget, Types types) implement
 
     @Override
     public StateBackend forGroup() {
-        return new OfGroup(newCache(), new RowCodec(UNNAMED, types), types);
+        return new OfGroup(this);
     }
 
     @Override
@@ -31,29 +33,41 @@ record DiskBackend(Database database, CacheBudget budget, Types types) implement
     }
 
     @Override
-    public SlotTable newResidentTable() {
-        return HeapBackend.INSTANCE.newResidentTable();
+    public <E extends DueTable.Entry> DueTable<E> newDueTable(DueTable.Format<E> format) {
+        return forGroup().newDueTable(format);
     }
 
     private RowCache newCache() {
         return new RowCache(database, budget);
     }
 
-    /** The backend of one key group, whose tables share a cache. */
-    private record OfGroup(RowCache cache, RowCodec codec, Types types) implements StateBackend {
-        @Override
-        public SlotTable newTable(ValueFormat format) {
-            return new DiskTable(cache, codec, format);
+    /** The backend of one key group. Its plain tables share a cache, and each {@link DiskDueTable} has its own. */
+    private static final class OfGroup implements StateBackend {
+        private final DiskBackend disk;
+        private final RowCodec codec;
+        /** The shared cache, followed by the others. */
+        private final List<RowCache> caches = new ArrayList<>(2);
+
+        OfGroup(DiskBackend disk) {
+            this.disk = disk;
+            this.codec = new RowCodec(UNNAMED, disk.types);
+            caches.add(disk.newCache());
         }
 
         @Override
-        public SlotTable newResidentTable() {
-            return HeapBackend.INSTANCE.newResidentTable();
+        public SlotTable newTable(ValueFormat format) {
+            return new DiskTable(caches.getFirst(), codec, format);
+        }
+
+        @Override
+        public <E extends DueTable.Entry> DueTable<E> newDueTable(DueTable.Format<E> format) {
+            caches.add(disk.newCache());
+            return new DiskDueTable<>(caches.getLast(), codec, format);
         }
 
         @Override
         public Optional<GroupState> freeze(GroupState state) {
-            return Optional.of(FrozenGroup.of(state, cache, types));
+            return Optional.of(FrozenGroup.of(state, caches, disk.types));
         }
     }
 }

@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * slot is that of the row which was looked up last.
  */
 final class DiskTable extends DiskRows<DiskTable.Entry> implements SlotTable {
+    /** The advice for a table that has lost track of a key. */
+    static final String KEY_RULES = "a key must not be modified, and a codec must write equal bytes for equal keys, and"
+            + " different bytes for different keys";
+
     private static final int PRESENT = 0;
     private static final int ABSENT = -1;
 
@@ -185,12 +189,14 @@ final class DiskTable extends DiskRows<DiskTable.Entry> implements SlotTable {
             out.append(value, 0, value.length);
             rows[0]++;
         });
-        if (rows[0] != entries) {
+        checkCount(rows[0], entries);
+    }
+
+    /** Checks that a table has as many rows as it has counted keys. */
+    static void checkCount(long rows, long keys) {
+        if (rows != keys) {
             throw new PermanentFailure(
-                    "keyed state",
-                    "has " + rows[0] + " keys on disk instead of " + entries
-                            + ": a key must not be modified, and a codec"
-                            + " must write equal bytes for equal keys, and different bytes for different keys");
+                    "keyed state", "has " + rows + " keys on disk instead of " + keys + ": " + KEY_RULES);
         }
     }
 

@@ -27,15 +27,15 @@ final class FrozenGroup implements GroupState {
         entries = state.entryCount();
     }
 
-    /** Returns a view of a state whose tables all use {@code cache}. */
-    static FrozenGroup of(GroupState state, RowCache cache, Types types) {
+    /** Returns a view of a state whose tables each use one of {@code caches}. */
+    static FrozenGroup of(GroupState state, List<RowCache> caches, Types types) {
         var view = new FrozenGroup(state);
         state.observeTypes(view.keyTypes, view.stateTypes);
-        cache.freezing = view;
+        caches.forEach(cache -> cache.freezing = view);
         try {
             state.write(new ValueWriter(types, view.outline, "a key group"));
         } finally {
-            cache.freezing = null;
+            caches.forEach(cache -> cache.freezing = null);
         }
         return view;
     }

@@ -10,11 +10,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A sorted map of cells that may be larger than the heap: a tree of two levels, whose leaves are {@link Pages} and whose
- * root is in memory. A page is split when it is full, and deleted when it is empty.
+ * root is in memory. A page is split when it is full, and merged into the one before when it is nearly empty, so the root
+ * stays small against the cells.
  */
 final class PagedMap {
     /** The estimated heap of an entry of the root. */
     private static final int HEAP_PER_PAGE = 120;
+
+    /** The estimated heap below which a page is nearly empty: about an eighth of that of a full one. */
+    private static final int SPARSE_PAGE_BYTES = 1500;
 
     private final Pages pages;
     private final Pages.Kind kind;
@@ -99,13 +103,28 @@ final class PagedMap {
             return false;
         }
         size--;
-        if (page.cells.size() == 0) {
-            root.remove(floor.getKey());
-            pages.delete(List.of(page.number));
-        } else {
+        var before = page.cells.heapBytes() < SPARSE_PAGE_BYTES ? root.lowerEntry(floor.getKey()) : null;
+        if (page.cells.size() > 0 && before == null) {
             pages.changed(page);
+            return true;
+        }
+        root.remove(floor.getKey());
+        pages.delete(List.of(page.number));
+        if (page.cells.size() > 0 && before != null) {
+            append(page.cells, pages.get(before.getValue(), kind));
         }
         return true;
+    }
+
+    /** Appends cells to a page, and halves it if that makes it too large. */
+    private void append(Cells cells, Pages.Page page) {
+        for (int i = 0; i < cells.size(); i++) {
+            page.cells.append(Objects.requireNonNull(cells.at(i)));
+        }
+        if (page.cells.isOversize()) {
+            link(page.cells.split(Objects.requireNonNull(page.cells.at(0))));
+        }
+        pages.changed(page);
     }
 
     void clear() {

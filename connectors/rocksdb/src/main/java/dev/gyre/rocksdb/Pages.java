@@ -90,6 +90,11 @@ final class Pages {
         return range;
     }
 
+    /** Returns the number of pages. */
+    long count() {
+        return count;
+    }
+
     private byte[] rowKey(long number) {
         return ByteBuffer.allocate(Database.RANGE_BYTES + Long.BYTES)
                 .putLong(range)

@@ -10,6 +10,7 @@ import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.state.ObservedTypes;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,6 +76,15 @@ final class RowCodec {
         return next(reader(bytes, from));
     }
 
+    /** Returns what {@code decoder} makes of the values in {@code bytes}. */
+    <T> T decode(byte[] bytes, Function<ValueReader, T> decoder) {
+        try {
+            return decoder.apply(reader(bytes, 0));
+        } catch (CodecException e) {
+            throw unreadable(e);
+        }
+    }
+
     Object next(ValueReader in) {
         return Objects.requireNonNull(nextOrNull(in));
     }
@@ -83,8 +93,12 @@ final class RowCodec {
         try {
             return in.read();
         } catch (CodecException e) {
-            throw new PermanentFailure(operator, "cannot be read back from disk: " + e.getMessage(), e);
+            throw unreadable(e);
         }
+    }
+
+    private PermanentFailure unreadable(CodecException cause) {
+        return new PermanentFailure(operator, "cannot be read back from disk: " + cause.getMessage(), cause);
     }
 
     /** Prepares a section for bytes of this codec. */

@@ -12,8 +12,8 @@
  * another thread as a plain object.
  *
  * <p><b>Every access is to one row.</b> {@code DiskTable} has a row for each key. So has {@code DiskStore}, whose large maps
- * and timers are split into the pages of a {@code PagedMap}. Bloom filters therefore answer most reads of absent keys, and
- * no record waits for an iterator to skip deleted entries.
+ * and timers are split into the pages of a {@code PagedMap}, and {@code DiskDueTable}, whose queues are. Bloom filters
+ * therefore answer most reads of absent keys, and no record waits for an iterator to skip deleted entries.
  *
  * <p><b>Snapshots copy bytes.</b> Rows and logs hold values in the form of a section, through
  * {@link dev.gyre.stream.codec.DetachedCodec}. A full section is a scan of the group's rows, and an incremental one is its

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.Next;
 import dev.gyre.stream.StateStorage;
 import dev.gyre.stream.api.ListState;
 import dev.gyre.stream.api.MapState;
@@ -19,6 +20,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.stream.query.Query;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.testing.JobKit;
 import java.io.IOException;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -91,12 +94,22 @@ class DiskJobTest {
                     .window(Windows.tumbling(WINDOW))
                     .with("join", (left, right) -> "join " + left + right);
             var recent = events.byTime(Comparator.comparingLong(Event::time)).process("recent", new Recent());
+            var expiring = events.ttlMap("ttl", Duration.ofHours(1), DiskJobTest::countUntilExpiry);
+            var sessions = events.filter(event -> event.time() % 5 > 0)
+                    .window(Windows.session(WINDOW.dividedBy(4)))
+                    .count("sessions");
+            var near = events.join(events.filter(event -> event.time() % 9 == 0))
+                    .within(WINDOW, WINDOW)
+                    .with("interval join", (left, right) -> "near " + left + right);
             folded.map(count -> "fold " + count)
                     .union(cleared.values())
                     .union(tumbling.entries().map(count -> "tumbling " + count))
                     .union(sliding.entries().map(count -> "sliding " + count))
                     .union(joined.values())
                     .union(recent.values())
+                    .union(expiring.entries().map(count -> "ttl " + count))
+                    .union(sessions.entries().map(count -> "session " + count))
+                    .union(near.values())
                     .sink("output", output);
         });
     }
@@ -108,6 +121,10 @@ class DiskJobTest {
         } else {
             seen.set(seen.orElse(0L) + 1);
         }
+    }
+
+    private static Next<Long, Long> countUntilExpiry(String key, Event event, Optional<Long> seen) {
+        return Next.keep(seen.orElse(0L), seen.orElse(0L) + 1);
     }
 
     private StateStorage disk() {
@@ -175,6 +192,40 @@ class DiskJobTest {
 
         assertThat(output.stream().sorted().toList()).isEqualTo(expected());
         assertThat(folder.resolve("state")).isEmptyDirectory();
+    }
+
+    @Test
+    void queriesReadTheCommittedStateOnDisk() throws InterruptedException {
+        var limit = new AtomicLong();
+        var source = new GatedSource(RECORDS, limit::get);
+        var job = job(source, Sinks.collecting(new ConcurrentLinkedQueue<>())).stateIn(disk());
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+            for (long read = 31; read < RECORDS; read += 31) { // each round has one record of each key, first "key 0"
+                limit.set(read);
+                Awaitility.await().pollInterval(Duration.ofMillis(5)).until(() -> source.position() == limit.get());
+                if (read > 31) {
+                    assertThat(valueOf(running, "ttl", "key 0"))
+                            .as("before the commit")
+                            .contains(read / 31 - 1);
+                }
+                assertThat(running.snapshot().join()).isInstanceOf(Answer.Done.class);
+
+                assertThat(valueOf(running, "fold", "key 0")).contains(read / 31);
+                assertThat(valueOf(running, "ttl", "key 0")).contains(read / 31);
+                assertThat(valueOf(running, "ttl", "key 31")).isEmpty();
+                assertThat(valueOf(running, "stateful", "key 0"))
+                        .isEqualTo(Optional.of(read / 31 % 3).filter(seen -> seen > 0));
+                var latest = Query.of("recent", "key 0").state("by time").entry(read - 31, Event.class);
+                assertThat(running.query(latest).join().orThrow().value()).contains(new Event(read - 31, "key 0"));
+            }
+        }
+    }
+
+    private static Optional<Long> valueOf(LocalJob running, String operator, String key) {
+        return running.query(Query.of(operator, key).value(Long.class))
+                .join()
+                .orThrow()
+                .value();
     }
 
     @Test

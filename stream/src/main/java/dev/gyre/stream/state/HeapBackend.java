@@ -28,9 +28,4 @@ public enum HeapBackend implements StateBackend {
     public StateTable newLongTable(long initial) {
         return new LongLongTable(initial);
     }
-
-    @Override
-    public SlotTable newResidentTable() {
-        return new ObjectTable();
-    }
 }

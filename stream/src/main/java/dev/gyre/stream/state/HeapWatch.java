@@ -34,10 +34,9 @@ public final class HeapWatch {
             + " raise -Xmx, spread the job over more processes, let state expire with ttlMap, timers or windows, or keep"
             + " it on disk with job.stateIn(StateStorage.rocksDb())";
 
-    private static final String ADVICE_ON_DISK =
-            "The job keeps its state on disk, but that of session and sliding windows,"
-                    + " interval joins, ttlMap and stateful with timers stays on the heap, where it takes several times that size:"
-                    + " raise -Xmx, spread the job over more processes, or write the operator with process, whose state and timers are on disk";
+    private static final String ADVICE_ON_DISK = "The job keeps its keyed state on disk, but broadcast state and"
+            + " unanswered lookups stay on the heap, where they take several times that size: raise -Xmx, lower the"
+            + " cache with withCacheBytes, or replace a large broadcast state by a join with a table";
 
     private final String advice;
     private final Types types;

@@ -64,12 +64,10 @@ public interface StateBackend {
         return newTable();
     }
 
-    /**
-     * Creates an empty table that keeps its values in memory and always returns the very objects that were put into
-     * it. Sessions, timers and interval joins need this, because their entries are also linked into a priority queue
-     * and are changed through it. The caller serializes such values itself.
-     */
-    SlotTable newResidentTable();
+    /** Creates an empty table for entries that are due at some time. By default it is on the heap. */
+    default <E extends DueTable.Entry> DueTable<E> newDueTable(DueTable.Format<E> format) {
+        return new HeapDueTable<>(format);
+    }
 
     /** Creates an empty store for one key group of a process function. By default it is on the heap. */
     default OrderedStore newStore(StoreLayout layout) {

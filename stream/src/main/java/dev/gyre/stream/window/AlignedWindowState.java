@@ -60,7 +60,8 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     /** Whether the accumulators are {@link WindowJoinBuffer}s rather than values of a user's type. */
     private final boolean isOfJoin;
 
-    private final StateBackend backend;
+    /** The backend of this group, from which all its tables must come. */
+    final StateBackend backend;
 
     /** The lowest watermark that may fire or close a window. It spares most watermarks a look at the trees. */
     private long dueAt = Long.MIN_VALUE;
@@ -362,7 +363,7 @@ sealed class AlignedWindowState extends WindowGroup permits SlidingWindowState {
     }
 
     @Override
-    public final void discard() {
+    public void discard() {
         forEachPane(pane -> pane.table.discard());
     }
 

@@ -9,6 +9,7 @@ import dev.gyre.stream.operator.NoticeSource;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.GroupStates;
+import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.StateBackend;
 import java.util.Optional;
@@ -39,7 +40,10 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
             + " results that they replace: give that window an aggregation of its own, which then emits only final"
             + " results";
 
-    /** The key groups between two looks at the clock. With a million keys, they emit some ten thousand results. */
+    /**
+     * The key groups on the heap between two looks at the clock. With a million keys, they emit some ten thousand results.
+     * Groups on disk are larger and slower, so each is a portion of its own.
+     */
     private static final int GROUPS_PER_PORTION = 16;
 
     /** How long a window stays open after it has fired, in nanoseconds. */
@@ -210,7 +214,8 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
 
     @Override
     public final boolean approachWatermark(long received) {
-        advanceGroups(Math.min(advancedGroups + GROUPS_PER_PORTION, groupCount()), delayed(received));
+        int portion = backend instanceof HeapBackend ? GROUPS_PER_PORTION : 1;
+        advanceGroups(Math.min(advancedGroups + portion, groupCount()), delayed(received));
         return advancedGroups < groupCount();
     }
 

@@ -2,6 +2,7 @@ package dev.gyre.stream.window;
 
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.StateBackend;
 import java.util.function.BiFunction;
 
@@ -57,6 +58,11 @@ public final class IntervalJoin extends JoinOperator<IntervalJoinState> {
         if (time < Long.MAX_VALUE) {
             group.advance(time);
         }
+    }
+
+    @Override
+    protected GroupState keyedPart(IntervalJoinState group) {
+        return group.byKey;
     }
 
     @Override

@@ -4,11 +4,14 @@ import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
+import dev.gyre.stream.state.DueQueue;
+import dev.gyre.stream.state.DueTable;
+import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
-import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * The records of one key group that wait for partners in an interval join.
@@ -17,25 +20,49 @@ import java.util.Objects;
  * record that expires sooner simply stays until then, which is harmless because no record that is on time can match it.
  */
 final class IntervalJoinState extends EventTimeOperator.TimedGroup {
-    private final SlotTable byKey;
-    private final DueQueue<Waiting> queue = new DueQueue<>();
+    private static final WaitingFormat FORMAT = new WaitingFormat();
+
+    final DueTable<Waiting> byKey;
+
+    private final StateBackend backend;
+    private final DueQueue<Waiting> queue;
     private final long leftRetention;
     private final long rightRetention;
 
     /** The buffered records of one key. */
-    static final class Waiting extends DueQueue.Entry {
-        final Object key;
-        final int hash;
+    static final class Waiting extends DueTable.Entry {
         final TimeSortedRecords left = new TimeSortedRecords();
         final TimeSortedRecords right = new TimeSortedRecords();
 
         Waiting(Object key, int hash) {
-            this.key = key;
-            this.hash = hash;
+            super(key, hash);
         }
 
         TimeSortedRecords side(int side) {
             return side == JoinOperator.LEFT ? left : right;
+        }
+    }
+
+    private static final class WaitingFormat implements DueTable.Format<Waiting> {
+        @Override
+        public void write(Waiting waiting, ValueWriter out) {
+            out.write(waiting.key);
+            waiting.left.write(out);
+            waiting.right.write(out);
+        }
+
+        @Override
+        public Waiting read(ValueReader in) {
+            var key = Objects.requireNonNull(in.read());
+            var waiting = new Waiting(key, KeyHash.of(key));
+            waiting.left.read(in);
+            waiting.right.read(in);
+            return waiting;
+        }
+
+        @Override
+        public void observe(Waiting waiting, ObservedTypes states) {
+            states.observe(new JoinInputs(waiting.left.values(), waiting.right.values()));
         }
     }
 
@@ -47,7 +74,9 @@ final class IntervalJoinState extends EventTimeOperator.TimedGroup {
      */
     IntervalJoinState(StateBackend backend, long watermark, long leftRetention, long rightRetention) {
         super(watermark);
-        this.byKey = backend.newResidentTable();
+        this.backend = backend.forGroup();
+        this.byKey = this.backend.newDueTable(FORMAT);
+        this.queue = byKey.newQueue();
         this.leftRetention = leftRetention;
         this.rightRetention = rightRetention;
     }
@@ -59,13 +88,12 @@ final class IntervalJoinState extends EventTimeOperator.TimedGroup {
 
     /** Returns the buffers of a key, to which the caller will add a record. A new key is queued for {@code dueAt}. */
     Waiting find(Object key, int hash, long dueAt) {
-        int slot = byKey.find(key, hash);
-        if (slot >= 0) {
-            return (Waiting) byKey.value(slot);
+        var waiting = byKey.get(key, hash);
+        if (waiting == null) {
+            waiting = new Waiting(key, hash);
+            byKey.add(waiting);
+            queue.schedule(waiting, dueAt);
         }
-        var waiting = new Waiting(key, hash);
-        byKey.add(slot, key, hash, waiting);
-        queue.schedule(waiting, dueAt);
         return waiting;
     }
 
@@ -76,7 +104,7 @@ final class IntervalJoinState extends EventTimeOperator.TimedGroup {
             drop(waiting.right, time, rightRetention);
             if (waiting.left.size() == 0 && waiting.right.size() == 0) {
                 queue.remove(waiting);
-                byKey.remove(byKey.find(waiting.key, waiting.hash));
+                byKey.remove(waiting);
             } else {
                 queue.schedule(waiting, dueAt(waiting));
             }
@@ -100,47 +128,43 @@ final class IntervalJoinState extends EventTimeOperator.TimedGroup {
 
     @Override
     void moveKeys(KeyMove<? extends EventTimeOperator.TimedGroup> move) {
-        byKey.forEachEntry((key, hash, value) -> {
-            if (move.destination(hash) instanceof IntervalJoinState to) {
-                if (to.byKey.find(key, hash) >= 0) {
-                    throw move.collision(key);
+        byKey.drain(waiting -> {
+            if (move.destination(waiting.hash) instanceof IntervalJoinState to) {
+                if (to.byKey.get(waiting.key, waiting.hash) != null) {
+                    throw move.collision(waiting.key);
                 }
-                queue.remove((Waiting) value);
-                to.add((Waiting) value);
+                to.add(waiting);
             }
         });
     }
 
     private void add(Waiting waiting) {
-        byKey.put(waiting.key, waiting.hash, waiting);
+        byKey.add(waiting);
         queue.schedule(waiting, dueAt(waiting));
     }
 
     @Override
     public void observeTypes(ObservedTypes keys, ObservedTypes states) {
-        byKey.observeKeyTypes(keys);
-        byKey.forEachEntry((key, hash, value) -> {
-            var waiting = (Waiting) value;
-            states.observe(new JoinInputs(waiting.left.values(), waiting.right.values()));
-        });
+        byKey.observeTypes(keys, states);
+    }
+
+    @Override
+    public Optional<GroupState> freeze() {
+        return backend.freeze(this);
+    }
+
+    @Override
+    public void discard() {
+        byKey.discard();
     }
 
     @Override
     void writeEntries(ValueWriter out) {
-        byKey.forEachEntry((key, hash, value) -> {
-            out.write(key);
-            ((Waiting) value).left.write(out);
-            ((Waiting) value).right.write(out);
-        });
+        byKey.write(out);
     }
 
     @Override
     void readEntry(ValueReader in) {
-        var key = Objects.requireNonNull(in.read());
-        int hash = KeyHash.of(key);
-        var waiting = new Waiting(key, hash);
-        waiting.left.read(in);
-        waiting.right.read(in);
-        add(waiting);
+        add(FORMAT.read(in));
     }
 }

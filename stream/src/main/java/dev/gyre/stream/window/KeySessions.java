@@ -1,7 +1,15 @@
 package dev.gyre.stream.window;
 
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.state.DueQueue;
+import dev.gyre.stream.state.DueTable;
+import dev.gyre.stream.state.GroupStates;
+import dev.gyre.stream.state.ObservedTypes;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -11,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The sessions form a linked list in time order. Most keys have one session, so the index that finds a session in
  * logarithmic time is created only with the second.
  */
-final class KeySessions extends DueQueue.Entry {
-    final Object key;
-    final int hash;
+final class KeySessions extends DueTable.Entry {
+    static final DueTable.Format<KeySessions> FORMAT = new Format();
 
     /** A time that no closed session of this key goes beyond, or {@link Operator#NO_TIME}. */
     long closedThrough;
@@ -25,7 +32,7 @@ final class KeySessions extends DueQueue.Entry {
     private @Nullable TreeMap<Long, Session> byStart;
 
     /** One session, from its first timestamp to {@code last}, the final nanosecond of the gap after its last record. */
-    static final class Session extends DueQueue.Entry {
+    static final class Session extends DueQueue.Item {
         final KeySessions owner;
         long start;
         long last;
@@ -45,12 +52,64 @@ final class KeySessions extends DueQueue.Entry {
         long end() {
             return EventTime.plus(last, 1);
         }
+
+        @Override
+        public @Nullable Session nextItem() {
+            return next;
+        }
+    }
+
+    private static final class Format implements DueTable.Format<KeySessions> {
+        @Override
+        public void write(KeySessions sessions, ValueWriter out) {
+            out.write(sessions.key);
+            out.write(sessions.closedThrough);
+            long count = 0;
+            for (var session = sessions.first; session != null; session = session.next) {
+                count++;
+            }
+            out.write(count);
+            for (var session = sessions.first; session != null; session = session.next) {
+                out.write(session.start);
+                out.write(session.last);
+                out.write(session.isFired);
+                out.write(session.accumulator);
+            }
+        }
+
+        @Override
+        public KeySessions read(ValueReader in) {
+            return KeySessions.read(Objects.requireNonNull(in.read()), GroupStates.readLong(in), in);
+        }
+
+        @Override
+        public void observe(KeySessions sessions, ObservedTypes states) {
+            for (var session = sessions.first; session != null; session = session.next) {
+                states.observe(session.accumulator);
+            }
+        }
     }
 
     KeySessions(Object key, int hash, long closedThrough) {
-        this.key = key;
-        this.hash = hash;
+        super(key, hash);
         this.closedThrough = closedThrough;
+    }
+
+    /** Reads the rest of a key's entry, which is the number of its sessions and the sessions. */
+    static KeySessions read(Object key, long closedThrough, ValueReader in) {
+        var sessions = new KeySessions(key, KeyHash.of(key), closedThrough);
+        for (long left = GroupStates.readLong(in); left > 0; left--) {
+            long start = GroupStates.readLong(in);
+            long last = GroupStates.readLong(in);
+            boolean isFired = (Boolean) Objects.requireNonNull(in.read());
+            sessions.add(start, last, Objects.requireNonNull(in.read())).isFired = isFired;
+        }
+        return sessions;
+    }
+
+    @Override
+    public @Nullable Session nextItem() {
+        return first;
     }
 
     /** Returns the earliest open session, or null if there is none. */

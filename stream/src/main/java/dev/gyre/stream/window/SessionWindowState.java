@@ -4,16 +4,16 @@ import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
-import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.state.GroupStates;
+import dev.gyre.stream.state.DueQueue;
+import dev.gyre.stream.state.DueTable;
+import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
-import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.window.KeySessions.Session;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
 /**
  * The open sessions of one key group.
@@ -27,14 +27,16 @@ import org.jspecify.annotations.Nullable;
  * not known assumes the latest end that it could have forgotten, so that a session cannot grow back that far.
  */
 final class SessionWindowState extends WindowGroup {
-    private final SlotTable byKey;
+    final DueTable<KeySessions> byKey;
+
+    private final StateBackend backend;
     /** The gap less one nanosecond. */
     private final long reach;
 
-    private final DueQueue<Session> pending = new DueQueue<>();
-    private final DueQueue<Session> fired = new DueQueue<>();
+    private final DueQueue<Session> pending;
+    private final DueQueue<Session> fired;
     /** The keys without an open session, by the last nanosecond of a new session that overlaps a closed one. */
-    private final DueQueue<KeySessions> idle = new DueQueue<>();
+    private final DueQueue<KeySessions> idle;
 
     /**
      * The receiver of firing sessions. The operator implements it itself, since its specialised copies cannot use
@@ -48,7 +50,11 @@ final class SessionWindowState extends WindowGroup {
 
     SessionWindowState(StateBackend backend, long watermark, long lateness, long reach) {
         super(watermark, lateness);
-        this.byKey = backend.newResidentTable();
+        this.backend = backend.forGroup();
+        this.byKey = this.backend.newDueTable(KeySessions.FORMAT);
+        this.pending = byKey.newQueue();
+        this.fired = byKey.newQueue();
+        this.idle = byKey.newQueue();
         this.reach = reach;
     }
 
@@ -57,18 +63,15 @@ final class SessionWindowState extends WindowGroup {
         return byKey.size();
     }
 
-    /** Returns the sessions of a key, or null if nothing is known about it. */
-    @Nullable KeySessions sessionsOf(Object key, int hash) {
-        return (KeySessions) byKey.get(key, hash);
+    /** Adds a key about which nothing is known. The caller must then {@link #open} a session for it. */
+    KeySessions addKey(Object key, int hash) {
+        var sessions = new KeySessions(key, hash, EventTime.minus(closedThrough(), reach));
+        byKey.add(sessions);
+        return sessions;
     }
 
     /** Adds a session that is not closed and overlaps no other session of its key, and returns it. */
-    Session open(Object key, int hash, long start, long last, Object accumulator) {
-        var sessions = sessionsOf(key, hash);
-        if (sessions == null) {
-            sessions = new KeySessions(key, hash, EventTime.minus(closedThrough(), reach));
-            byKey.put(key, hash, sessions);
-        }
+    Session open(KeySessions sessions, long start, long last, Object accumulator) {
         idle.remove(sessions);
         var session = sessions.add(start, last, accumulator);
         enqueue(session, hasEnded(last));
@@ -132,7 +135,7 @@ final class SessionWindowState extends WindowGroup {
         }
         for (var each = idle.firstDue(time); each != null; each = idle.firstDue(time)) {
             idle.remove(each);
-            byKey.remove(byKey.find(each.key, each.hash));
+            byKey.remove(each);
         }
     }
 
@@ -156,80 +159,61 @@ final class SessionWindowState extends WindowGroup {
 
     @Override
     void moveKeys(KeyMove<? extends EventTimeOperator.TimedGroup> move) {
-        byKey.forEachEntry((key, hash, value) -> {
-            if (move.destination(hash) instanceof SessionWindowState to) {
-                if (to.sessionsOf(key, hash) != null) {
-                    throw move.collision(key);
+        byKey.drain(sessions -> {
+            if (move.destination(sessions.hash) instanceof SessionWindowState to) {
+                if (to.byKey.get(sessions.key, sessions.hash) != null) {
+                    throw move.collision(sessions.key);
                 }
-                to.addCopy((KeySessions) value);
+                to.add(sessions);
             }
         });
     }
 
-    private void addCopy(KeySessions other) {
-        var sessions = new KeySessions(other.key, other.hash, other.closedThrough);
-        byKey.put(other.key, other.hash, sessions);
-        for (var session = other.first(); session != null; session = session.next) {
-            enqueue(sessions.add(session.start, session.last, session.accumulator), session.isFired);
+    private void add(KeySessions sessions) {
+        byKey.add(sessions);
+        for (var session = sessions.first(); session != null; session = session.next) {
+            enqueue(session, session.isFired);
         }
         scheduleIfIdle(sessions);
     }
 
     @Override
     public void observeTypes(ObservedTypes keys, ObservedTypes states) {
-        byKey.observeKeyTypes(keys);
-        byKey.forEachEntry((key, hash, sessions) -> {
-            for (var session = ((KeySessions) sessions).first(); session != null; session = session.next) {
-                states.observe(session.accumulator);
-            }
-        });
+        byKey.observeTypes(keys, states);
+    }
+
+    @Override
+    public Optional<GroupState> freeze() {
+        return backend.freeze(this);
+    }
+
+    @Override
+    public void discard() {
+        byKey.discard();
     }
 
     @Override
     void writeEntries(ValueWriter out) {
-        byKey.forEachEntry((key, hash, value) -> {
-            var sessions = (KeySessions) value;
-            out.write(key);
-            out.write(sessions.closedThrough);
-            long count = 0;
-            for (var session = sessions.first(); session != null; session = session.next) {
-                count++;
-            }
-            out.write(count);
-            for (var session = sessions.first(); session != null; session = session.next) {
-                out.write(session.start);
-                out.write(session.last);
-                out.write(session.isFired);
-                out.write(session.accumulator);
-            }
-        });
+        byKey.write(out);
     }
 
     @Override
     void readEntry(ValueReader in) {
-        readSessions(Objects.requireNonNull(in.read()), GroupStates.readLong(in), in);
+        restore(KeySessions.FORMAT.read(in));
     }
 
     @Override
     void readOldEntry(ValueReader in) {
-        readSessions(Objects.requireNonNull(in.read()), Operator.NO_TIME, in);
+        restore(KeySessions.read(Objects.requireNonNull(in.read()), Operator.NO_TIME, in));
     }
 
-    private void readSessions(Object key, long closedThrough, ValueReader in) {
-        var sessions = new KeySessions(key, KeyHash.of(key), closedThrough);
-        byKey.put(key, sessions.hash, sessions);
-        long count = GroupStates.readLong(in);
-        for (long i = 0; i < count; i++) {
-            long start = GroupStates.readLong(in);
-            long last = GroupStates.readLong(in);
-            boolean isFired = (Boolean) Objects.requireNonNull(in.read());
-            var accumulator = Objects.requireNonNull(in.read());
-            if (isFired && isClosed(last)) { // the allowed lateness was lowered
-                sessions.closedThrough = Math.max(sessions.closedThrough, last);
-            } else {
-                enqueue(sessions.add(start, last, accumulator), isFired);
+    private void restore(KeySessions sessions) {
+        for (var session = sessions.first(); session != null; session = session.next) {
+            if (session.isFired && isClosed(session.last)) { // the allowed lateness was lowered
+                sessions.closedThrough = Math.max(sessions.closedThrough, session.last);
+                sessions.remove(session);
             }
         }
-        scheduleIfIdle(sessions);
+        add(sessions);
     }
 }

@@ -6,6 +6,7 @@ import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.StateBackend;
 import java.util.Optional;
 
@@ -37,14 +38,15 @@ public final class SessionWindows extends EventTimeOperator<SessionWindowState> 
     public void record(Object key, int hash, Object value, long time) {
         var group = writableState(key, hash);
         long last = EventTime.plus(time, reach);
-        var sessions = group.sessionsOf(key, hash);
+        var sessions = group.byKey.get(key, hash);
         var session = sessions == null ? null : sessions.find(time, last);
         if ((sessions != null && sessions.isInClosedTime(time)) || (session == null && group.isClosed(last))) {
             handleLate(key, hash, value, time);
             return;
         }
         if (session == null) {
-            session = group.open(key, hash, time, last, aggregate.add(aggregate.create(), value));
+            var accumulator = aggregate.add(aggregate.create(), value);
+            session = group.open(sessions == null ? group.addKey(key, hash) : sessions, time, last, accumulator);
         } else {
             session.accumulator = aggregate.add(session.accumulator, value);
             group.extend(session, time, last, aggregate);
@@ -68,6 +70,11 @@ public final class SessionWindows extends EventTimeOperator<SessionWindowState> 
     @Override
     void advance(SessionWindowState group, long time) {
         group.advance(time, this);
+    }
+
+    @Override
+    protected GroupState keyedPart(SessionWindowState group) {
+        return group.byKey;
     }
 
     @Override

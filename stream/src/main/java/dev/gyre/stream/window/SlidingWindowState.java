@@ -3,9 +3,10 @@ package dev.gyre.stream.window;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
+import dev.gyre.stream.state.DueQueue;
+import dev.gyre.stream.state.DueTable;
 import dev.gyre.stream.state.GroupStates;
 import dev.gyre.stream.state.ObservedTypes;
-import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -18,10 +19,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A stored entry is either a pane, or null followed by a key and its slices.
  */
 final class SlidingWindowState extends AlignedWindowState {
+    final DueTable<KeySlices> byKey;
+
     private final SliceGrid grid;
-    private final SlotTable byKey;
     /** The keys that have slices, by the next window that needs them. */
-    private final DueQueue<KeySlices> queue = new DueQueue<>();
+    private final DueQueue<KeySlices> queue;
 
     /** The accumulator of a key's records from {@code start} to {@code last} inclusive. */
     static final class Slice {
@@ -29,17 +31,16 @@ final class SlidingWindowState extends AlignedWindowState {
         final long last;
         Object accumulator;
 
-        Slice(long start, long last, Object accumulator) {
-            this.start = start;
-            this.last = last;
+        /** Creates the slice that contains {@code time}. */
+        Slice(SliceGrid grid, long time, Object accumulator) {
+            this.start = grid.sliceStart(time);
+            this.last = grid.sliceLast(time);
             this.accumulator = accumulator;
         }
     }
 
     /** The slices of one key, of which there is at least one. */
-    static final class KeySlices extends DueQueue.Entry {
-        final Object key;
-        final int hash;
+    static final class KeySlices extends DueTable.Entry {
         final TreeMap<Long, Slice> byStart = new TreeMap<>();
         /** The slice of the key's previous record, if that is known. */
         @Nullable Slice recent;
@@ -50,15 +51,50 @@ final class SlidingWindowState extends AlignedWindowState {
         long runningThrough = Long.MIN_VALUE;
 
         KeySlices(Object key, int hash) {
-            this.key = key;
-            this.hash = hash;
+            super(key, hash);
+        }
+    }
+
+    private record SlicesFormat(SliceGrid grid) implements DueTable.Format<KeySlices> {
+        @Override
+        public void write(KeySlices slices, ValueWriter out) {
+            out.write(null);
+            out.write(slices.key);
+            out.write((long) slices.byStart.size());
+            for (var slice : slices.byStart.values()) {
+                out.write(slice.start);
+                out.write(slice.accumulator);
+            }
+        }
+
+        @Override
+        public KeySlices read(ValueReader in) {
+            in.read();
+            return readFromKey(in);
+        }
+
+        /** Reads the rest of an entry, after the null with which it begins. */
+        KeySlices readFromKey(ValueReader in) {
+            var key = Objects.requireNonNull(in.read());
+            var slices = new KeySlices(key, KeyHash.of(key));
+            for (long left = GroupStates.readLong(in); left > 0; left--) {
+                var slice = new Slice(grid, GroupStates.readLong(in), Objects.requireNonNull(in.read()));
+                slices.byStart.put(slice.start, slice);
+            }
+            return slices;
+        }
+
+        @Override
+        public void observe(KeySlices slices, ObservedTypes states) {
+            slices.byStart.values().forEach(slice -> states.observe(slice.accumulator));
         }
     }
 
     SlidingWindowState(StateBackend backend, long watermark, long lateness, SliceGrid grid) {
         super(backend, watermark, lateness, false);
         this.grid = grid;
-        this.byKey = backend.newResidentTable();
+        this.byKey = this.backend.newDueTable(new SlicesFormat(grid));
+        this.queue = byKey.newQueue();
     }
 
     @Override
@@ -71,19 +107,16 @@ final class SlidingWindowState extends AlignedWindowState {
         return super.entryCount() + byKey.size();
     }
 
-    /** Returns the slices of a key, or null if it has none. */
-    @Nullable KeySlices slicesOf(Object key, int hash) {
-        return (KeySlices) byKey.get(key, hash);
+    /** Adds a key that has no slices. The caller must then {@linkplain #addSlice add} one. */
+    KeySlices addKey(Object key, int hash) {
+        var slices = new KeySlices(key, hash);
+        byKey.add(slices);
+        return slices;
     }
 
     /** Adds the slice that contains {@code time}, which the key must not have yet. */
-    void addSlice(Object key, int hash, long time, Object accumulator) {
-        var slices = slicesOf(key, hash);
-        if (slices == null) {
-            slices = new KeySlices(key, hash);
-            byKey.put(key, hash, slices);
-        }
-        var slice = new Slice(grid.sliceStart(time), grid.sliceLast(time), accumulator);
+    void addSlice(KeySlices slices, long time, Object accumulator) {
+        var slice = new Slice(grid, time, accumulator);
         slices.byStart.put(slice.start, slice);
         slices.recent = slice;
         if (slices.byStart.firstKey() == slice.start) {
@@ -95,7 +128,7 @@ final class SlidingWindowState extends AlignedWindowState {
     void reschedule(KeySlices slices, long time) {
         if (slices.byStart.isEmpty()) {
             queue.remove(slices);
-            byKey.remove(byKey.find(slices.key, slices.hash));
+            byKey.remove(slices);
         } else {
             queue.schedule(slices, grid.firstWindow(Math.max(slices.byStart.firstKey(), time + 1)));
         }
@@ -109,24 +142,19 @@ final class SlidingWindowState extends AlignedWindowState {
     @Override
     public void observeTypes(ObservedTypes keys, ObservedTypes states) {
         super.observeTypes(keys, states);
-        byKey.observeKeyTypes(keys);
-        byKey.forEachEntry((key, hash, slices) ->
-                ((KeySlices) slices).byStart.values().forEach(slice -> states.observe(slice.accumulator)));
+        byKey.observeTypes(keys, states);
+    }
+
+    @Override
+    public void discard() {
+        super.discard();
+        byKey.discard();
     }
 
     @Override
     void writeEntries(ValueWriter out) {
         super.writeEntries(out);
-        byKey.forEachEntry((key, hash, value) -> {
-            var slices = ((KeySlices) value).byStart.values();
-            out.write(null);
-            out.write(key);
-            out.write((long) slices.size());
-            for (var slice : slices) {
-                out.write(slice.start);
-                out.write(slice.accumulator);
-            }
-        });
+        byKey.write(out);
     }
 
     @Override
@@ -135,11 +163,8 @@ final class SlidingWindowState extends AlignedWindowState {
             readPane(start, in);
             return;
         }
-        var key = Objects.requireNonNull(in.read());
-        int hash = KeyHash.of(key);
-        long count = GroupStates.readLong(in);
-        for (long i = 0; i < count; i++) {
-            addSlice(key, hash, GroupStates.readLong(in), Objects.requireNonNull(in.read()));
-        }
+        var slices = new SlicesFormat(grid).readFromKey(in);
+        byKey.add(slices);
+        reschedule(slices, watermark);
     }
 }

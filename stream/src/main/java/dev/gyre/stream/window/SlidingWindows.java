@@ -8,6 +8,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.Copies;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.window.AlignedWindowState.Pane;
@@ -77,14 +78,14 @@ public final class SlidingWindows extends EventTimeOperator<SlidingWindowState> 
     @Override
     public void record(Object key, int hash, Object value, long time) {
         var group = writableState(key, hash);
-        var slices = group.slicesOf(key, hash);
+        var slices = group.byKey.get(key, hash);
         var recent = slices == null ? null : slices.recent;
         if (recent != null && time >= recent.start && time <= recent.last && time > group.watermark && usesSlices) {
             recent.accumulator = add(recent.accumulator, value);
         } else if (usesSlices && grid.covers(time)) {
-            addBySlice(group, key, hash, value, time);
+            addBySlice(group, slices, key, hash, value, time);
         } else {
-            addToWholeWindows(group, key, hash, value, time);
+            addToWholeWindows(group, slices, key, hash, value, time);
         }
     }
 
@@ -93,7 +94,8 @@ public final class SlidingWindows extends EventTimeOperator<SlidingWindowState> 
     }
 
     /** Adds a record to its slice for the windows that have yet to fire, and corrects the others that are open. */
-    private void addBySlice(SlidingWindowState group, Object key, int hash, Object value, long time) {
+    private void addBySlice(
+            SlidingWindowState group, @Nullable KeySlices slices, Object key, int hash, Object value, long time) {
         long lastWindow = grid.lastWindow(time);
         if (group.isClosed(lastWindow)) {
             handleLate(key, hash, value, time);
@@ -107,16 +109,16 @@ public final class SlidingWindows extends EventTimeOperator<SlidingWindowState> 
             }
         }
         if (!group.hasEnded(lastWindow)) {
-            addToSlice(group, key, hash, value, time);
+            addToSlice(group, slices, key, hash, value, time);
         }
         for (long window = firstOpen; window <= lastFired; window += grid.slide()) {
             addToPane(group.pane(grid.start(window), window), key, hash, value);
         }
     }
 
-    private void addToSlice(SlidingWindowState group, Object key, int hash, Object value, long time) {
+    private void addToSlice(
+            SlidingWindowState group, @Nullable KeySlices slices, Object key, int hash, Object value, long time) {
         long start = grid.sliceStart(time);
-        var slices = group.slicesOf(key, hash);
         if (slices != null && !isOrderFree) {
             var later = slices.byStart.higherKey(start);
             if (later != null && later <= grid.lastWindow(time)) {
@@ -135,13 +137,15 @@ public final class SlidingWindows extends EventTimeOperator<SlidingWindowState> 
         if (slices != null && slice != null) {
             slice.accumulator = accumulator;
             slices.recent = slice;
+        } else if (slices == null || slices.byStart.isEmpty()) { // a spill may have removed the key
+            group.addSlice(group.addKey(key, hash), time, accumulator);
         } else {
-            group.addSlice(key, hash, time, accumulator);
+            group.addSlice(slices, time, accumulator);
         }
     }
 
-    private void addToWholeWindows(SlidingWindowState group, Object key, int hash, Object value, long time) {
-        var slices = group.slicesOf(key, hash);
+    private void addToWholeWindows(
+            SlidingWindowState group, @Nullable KeySlices slices, Object key, int hash, Object value, long time) {
         if (slices != null && !isOrderFree) {
             spillThrough(group, slices, EventTime.plus(time, grid.size() - 1));
         }
@@ -313,6 +317,11 @@ public final class SlidingWindows extends EventTimeOperator<SlidingWindowState> 
     @Override
     void check(SlidingWindowState group) {
         group.checkBounds(new WindowAssigner.Fixed(windows), name());
+    }
+
+    @Override
+    protected GroupState keyedPart(SlidingWindowState group) {
+        return group.byKey;
     }
 
     @Override

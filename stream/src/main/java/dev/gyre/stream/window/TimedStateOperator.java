@@ -9,6 +9,7 @@ import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.operator.IdleTimers;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.StateBackend;
 import java.util.ArrayList;
@@ -190,6 +191,11 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
     public void emit(Object value, long ownTime) {
         emitted++;
         next.record(entry.key, entry.hash, value, ownTime);
+    }
+
+    @Override
+    protected GroupState keyedPart(TimerState timerState) {
+        return timerState.byKey;
     }
 
     @Override

@@ -9,9 +9,6 @@ public final class TimedStates {
 
     /** Returns the state of a key, without its timer. */
     public static Optional<Object> valueOf(GroupState group, Object key, int hash) {
-        var timers = (TimerState) group;
-        var entry = timers.entry(key, hash);
-        timers.removeIfEmpty(entry);
-        return Optional.ofNullable(entry.state);
+        return Optional.ofNullable(((TimerState) group).byKey.get(key, hash)).map(entry -> entry.state);
     }
 }

@@ -5,70 +5,56 @@ import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.state.DueQueue;
+import dev.gyre.stream.state.DueTable;
+import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.GroupStates;
 import dev.gyre.stream.state.IncrementalState;
+import dev.gyre.stream.state.KeptSection;
 import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
-import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Objects;
-import java.util.PriorityQueue;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The state and the timers of the keys of one key group.
  *
- * <p>Timers are in a priority queue that is updated lazily. A timer that is postponed stays where it is, and is queued
- * again when its old time comes up, so a function that resets its timer for every record causes no work there. A timer
- * that is brought forward gets a second queue entry, and the first one is ignored.
+ * <p>Timers are in a queue that is updated lazily. A timer that is postponed or unset stays where it is until its old time
+ * comes up, so a function that resets its timer for every record causes no work there.
  *
- * <p>Between snapshots, the entries that records and timers have touched are listed, so that only they need to be
- * written. Changes have the same layout as the whole group, and an entry with neither state nor timer is a removal.
+ * <p>A snapshot may write only the entries that records and timers have touched. Changes have the same layout as the whole
+ * group, and an entry with neither state nor timer is a removal.
  */
 final class TimerState extends EventTimeOperator.TimedGroup implements IncrementalState {
-    /** The size below which a group is written whole, because a section of changes costs about as much in the index. */
-    private static final int MIN_INCREMENTAL_BYTES = 256;
+    private static final EntryFormat FORMAT = new EntryFormat();
 
-    private final SlotTable byKey;
-    private final PriorityQueue<QueuedTimer> queue =
-            new PriorityQueue<>(Comparator.comparingLong(QueuedTimer::at).thenComparingLong(QueuedTimer::sequence));
-    private long nextSequence;
+    final DueTable<Entry> byKey;
+
+    /** The table, or a frozen view of it. */
+    private final GroupState content;
+
+    /** The keys that have a timer, each at a time that is no later than its timer. */
+    private final DueQueue<Entry> queue;
+
     /** The lowest timestamp that output can have without being late. */
     private long earliestOutputTime;
     /** The entry whose timer is firing, if any. */
     private @Nullable Entry firing;
-    /**
-     * The entries whose timer was reset, while firing, to the same or an earlier time. Queuing them right away would
-     * loop forever.
-     */
-    private final List<Entry> deferred = new ArrayList<>();
-
-    /** The entries that may have changed since the group was written, or null if there are too many to be of use. */
-    private @Nullable List<Entry> changed;
-
-    private int fullBytes;
+    /** The time for which that timer was set. */
+    private long firingTime;
 
     /** The state and the timer of one key. */
-    static final class Entry {
-        final Object key;
-        final int hash;
-
+    static final class Entry extends DueTable.Entry {
         @Nullable Object state;
 
-        private boolean isChanged;
         private boolean hasTimer;
         private long timer;
-        /** The time for which the timer last fired. */
-        private long firedAt;
-        /** The queue entry that is valid for this key, or null if there is none. */
-        private @Nullable QueuedTimer queued;
 
         Entry(Object key, int hash) {
-            this.key = key;
-            this.hash = hash;
+            super(key, hash);
         }
 
         boolean hasTimer() {
@@ -85,8 +71,33 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
         }
     }
 
-    /** A queue entry, whose time is no later than that of the timer. The sequence number keeps ties deterministic. */
-    private record QueuedTimer(long at, long sequence, Entry entry) {}
+    private static final class EntryFormat implements DueTable.Format<Entry> {
+        @Override
+        public void write(Entry entry, ValueWriter out) {
+            out.write(entry.key);
+            out.write(entry.state);
+            out.write(entry.hasTimer ? (Long) entry.timer : null);
+        }
+
+        @Override
+        public Entry read(ValueReader in) {
+            var key = Objects.requireNonNull(in.read());
+            var entry = new Entry(key, KeyHash.of(key));
+            entry.state = in.read();
+            if (in.read() instanceof Long timer) {
+                entry.hasTimer = true;
+                entry.timer = timer;
+            }
+            return entry;
+        }
+
+        @Override
+        public void observe(Entry entry, ObservedTypes states) {
+            if (entry.state != null) {
+                states.observe(entry.state);
+            }
+        }
+    }
 
     /**
      * The receiver of firing timers. The operator implements it itself, since its specialised copies cannot use
@@ -104,8 +115,18 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
 
     TimerState(StateBackend backend, long watermark) {
         super(watermark);
-        this.byKey = backend.newResidentTable();
+        this.byKey = backend.newDueTable(FORMAT);
+        this.content = byKey;
+        this.queue = byKey.newQueue();
         earliestOutputTime = after(watermark);
+    }
+
+    /** Creates a frozen view, which can only be written. */
+    private TimerState(TimerState live, GroupState content) {
+        super(live.watermark);
+        this.byKey = live.byKey;
+        this.content = content;
+        this.queue = live.queue;
     }
 
     private static long after(long watermark) {
@@ -114,12 +135,7 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
 
     @Override
     int size() {
-        return byKey.size();
-    }
-
-    /** Returns the number of queue entries, including obsolete ones. */
-    int queueSize() {
-        return queue.size();
+        return (int) content.entryCount();
     }
 
     /**
@@ -127,33 +143,13 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
      * done.
      */
     Entry entry(Object key, int hash) {
-        int slot = byKey.find(key, hash);
-        Entry entry;
-        if (slot >= 0) {
-            entry = (Entry) byKey.value(slot);
-        } else {
+        var entry = byKey.get(key, hash);
+        if (entry == null) {
             entry = new Entry(key, hash);
-            byKey.add(slot, key, hash, entry);
+            byKey.add(entry);
         }
-        touch(entry);
+        byKey.touch(entry);
         return entry;
-    }
-
-    private void touch(Entry entry) {
-        if (changed != null && !entry.isChanged) {
-            entry.isChanged = true;
-            changed.add(entry);
-            if (changed.size() > byKey.size() / 2) {
-                stopTracking();
-            }
-        }
-    }
-
-    private void stopTracking() {
-        if (changed != null) {
-            changed.forEach(entry -> entry.isChanged = false);
-            changed = null;
-        }
     }
 
     /** Returns the default timestamp of the output of a timer: its time, or the earliest that is not late. */
@@ -163,13 +159,14 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
 
     /** Returns a time that no timer is earlier than, or {@link Long#MAX_VALUE} if there is none. */
     long nextTimer() {
-        return queue.isEmpty() ? Long.MAX_VALUE : queue.peek().at;
+        return queue.firstTime();
     }
 
     /** Removes an entry that has neither state nor timer. */
     void removeIfEmpty(Entry entry) {
         if (entry.state == null && !entry.hasTimer) {
-            byKey.remove(byKey.find(entry.key, entry.hash));
+            queue.remove(entry);
+            byKey.remove(entry);
         }
     }
 
@@ -178,17 +175,11 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
     void setTimer(Entry entry, long time) {
         entry.hasTimer = true;
         entry.timer = time;
-        if (entry == firing && time <= entry.firedAt) {
-            entry.queued = null; // it is queued after the current watermark has been processed
-        } else if (entry.queued == null || entry.queued.at > time) {
-            enqueue(entry);
+        if (entry == firing && time <= firingTime) {
+            queue.remove(entry); // it is queued after the current watermark has been processed
+        } else if (!entry.isQueued() || entry.dueAt() > time) {
+            queue.schedule(entry, time);
         }
-    }
-
-    private void enqueue(Entry entry) {
-        var queued = new QueuedTimer(entry.timer, nextSequence++, entry);
-        entry.queued = queued;
-        queue.add(queued);
     }
 
     /**
@@ -197,55 +188,58 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
      * the final watermark, the listener has to {@linkplain TimerDrain drain} reset timers.
      */
     void advance(long time, Listener listener) {
-        while (!queue.isEmpty() && queue.peek().at <= time) {
-            fireIfDue(queue.poll(), listener);
+        var deferred = new ArrayList<Entry>(); // queuing these right away would loop forever
+        for (var entry = queue.firstDue(time); entry != null; entry = queue.firstDue(time)) {
+            if (!entry.hasTimer) {
+                queue.remove(entry);
+            } else if (entry.timer > entry.dueAt()) {
+                queue.schedule(entry, entry.timer);
+            } else {
+                fire(entry, listener);
+                if (entry.hasTimer && !entry.isQueued()) {
+                    deferred.add(entry);
+                }
+            }
         }
-        deferred.forEach(this::enqueue);
-        deferred.clear();
+        for (var closed : deferred) {
+            queue.schedule(Objects.requireNonNull(byKey.get(closed.key, closed.hash)), closed.timer);
+        }
         earliestOutputTime = after(watermark);
     }
 
-    @SuppressWarnings("ReferenceEquality") // entries are compared by identity
-    private void fireIfDue(QueuedTimer queued, Listener listener) {
-        var entry = queued.entry;
-        if (entry.queued != queued) {
-            return;
-        }
-        entry.queued = null;
-        if (!entry.hasTimer) {
-            return;
-        }
-        if (entry.timer > queued.at) {
-            enqueue(entry);
-            return;
-        }
-        touch(entry);
+    private void fire(Entry entry, Listener listener) {
+        queue.remove(entry);
+        byKey.touch(entry);
         entry.hasTimer = false;
-        entry.firedAt = entry.timer;
         firing = entry;
+        firingTime = entry.timer;
         listener.fire(this, entry, outputTime(entry));
         firing = null;
-        if (entry.hasTimer && entry.queued == null) {
-            deferred.add(entry);
-        }
         removeIfEmpty(entry);
     }
 
     @Override
     void moveKeys(KeyMove<? extends EventTimeOperator.TimedGroup> move) {
-        byKey.forEachEntry((key, hash, value) -> {
-            if (move.destination(hash) instanceof TimerState to) {
-                if (to.byKey.find(key, hash) >= 0) {
-                    throw move.collision(key);
+        byKey.drain(entry -> {
+            if (move.destination(entry.hash) instanceof TimerState to) {
+                if (to.byKey.get(entry.key, entry.hash) != null) {
+                    throw move.collision(entry.key);
                 }
-                var old = (Entry) value;
-                var entry = to.entry(key, hash);
-                entry.state = old.state;
-                if (old.hasTimer) {
-                    to.setTimer(entry, old.timer);
-                }
+                to.put(entry);
             }
         });
+    }
+
+    /** Gives a key the state and the timer of {@code source}, which is in no table. */
+    private void put(Entry source) {
+        var entry = entry(source.key, source.hash);
+        entry.state = source.state;
+        if (source.hasTimer) {
+            setTimer(entry, source.timer);
+        } else {
+            entry.noTimer();
+            removeIfEmpty(entry);
+        }
     }
 
     @Override
@@ -256,55 +250,48 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
 
     @Override
     public void observeTypes(ObservedTypes keys, ObservedTypes states) {
-        byKey.observeKeyTypes(keys);
-        byKey.forEachEntry((key, hash, entry) -> {
-            if (((Entry) entry).state != null) {
-                states.observe(((Entry) entry).state);
-            }
-        });
+        content.observeTypes(keys, states);
     }
 
     @Override
     void writeEntries(ValueWriter out) {
-        byKey.forEachEntry((key, hash, entry) -> write((Entry) entry, out));
-    }
-
-    private static void write(Entry entry, ValueWriter out) {
-        out.write(entry.key);
-        out.write(entry.state);
-        out.write(entry.hasTimer ? (Long) entry.timer : null);
+        content.write(out);
     }
 
     @Override
     void readEntry(ValueReader in) {
-        var key = Objects.requireNonNull(in.read());
-        var entry = entry(key, KeyHash.of(key));
-        entry.state = in.read();
-        if (in.read() instanceof Long timer) {
-            setTimer(entry, timer);
-        } else {
-            entry.noTimer();
-            removeIfEmpty(entry);
-        }
+        put(FORMAT.read(in));
+    }
+
+    @Override
+    public Optional<TimerState> freeze() {
+        return content.freeze().map(view -> new TimerState(this, view));
+    }
+
+    @Override
+    public void discard() {
+        content.discard();
+    }
+
+    private IncrementalState changes() {
+        return (IncrementalState) content;
     }
 
     @Override
     public boolean hasFewChanges() {
-        return changed != null && fullBytes >= MIN_INCREMENTAL_BYTES;
+        return changes().hasFewChanges();
     }
 
     /** A higher watermark alone needs no writing, since a restored operator receives the stored one before any record. */
     @Override
     public boolean isAsWritten() {
-        return changed != null && changed.isEmpty();
+        return changes().isAsWritten();
     }
 
     @Override
     public void writeChanges(ValueWriter out) {
-        var entries = Objects.requireNonNull(changed);
         out.write(watermark);
-        out.write((long) entries.size());
-        entries.forEach(entry -> write(entry, out));
+        changes().writeChanges(out);
     }
 
     /** Applies what {@link #writeChanges} has written. */
@@ -318,22 +305,31 @@ final class TimerState extends EventTimeOperator.TimedGroup implements Increment
 
     @Override
     public void observeChangedTypes(ObservedTypes keyTypes, ObservedTypes stateTypes) {
-        for (var entry : Objects.requireNonNull(changed)) {
-            keyTypes.observe(entry.key);
-            if (entry.state != null) {
-                stateTypes.observe(entry.state);
-            }
-        }
+        changes().observeChangedTypes(keyTypes, stateTypes);
     }
 
     @Override
     public void recordFullSize(int bytes) {
-        fullBytes = bytes;
+        changes().recordFullSize(bytes);
     }
 
     @Override
     public void resetChanges() {
-        stopTracking();
-        changed = new ArrayList<>();
+        changes().resetChanges();
+    }
+
+    @Override
+    public boolean foldsChanges() {
+        return changes().foldsChanges();
+    }
+
+    @Override
+    public Optional<KeptSection> keepOffHeap(byte[] section) {
+        return changes().keepOffHeap(section);
+    }
+
+    @Override
+    public long estimateFullBytes() {
+        return changes().estimateFullBytes();
     }
 }

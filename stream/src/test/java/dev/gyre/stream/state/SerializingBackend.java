@@ -20,11 +20,6 @@ public final class SerializingBackend implements StateBackend {
         return new Table(format);
     }
 
-    @Override
-    public SlotTable newResidentTable() {
-        return HeapBackend.INSTANCE.newResidentTable();
-    }
-
     private static final class Table implements SlotTable {
         private final Map<Object, byte[]> stored = new LinkedHashMap<>();
         private final ValueFormat format;

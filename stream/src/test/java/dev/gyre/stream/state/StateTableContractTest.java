@@ -9,7 +9,6 @@ import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -240,15 +239,5 @@ class StateTableContractTest {
         assertThat(entries(read(kind.create(), snapshot))).isEqualTo(Map.of(1L, "a"));
         assertThat(read(kind.backend().newTable(format), snapshot).get(1L, KeyHash.of(1L)))
                 .isEqualTo(Path.of("a"));
-    }
-
-    @ParameterizedTest
-    @EnumSource(names = {"OBJECTS_BY_LONG", "SERIALIZING"})
-    void residentTableReturnsTheStoredObjects(Kind kind) {
-        var value = new ArrayList<Long>();
-
-        var table = kind.backend().newResidentTable().put(1L, KeyHash.of(1L), value);
-
-        assertThat(table.get(1L, KeyHash.of(1L))).isSameAs(value);
     }
 }

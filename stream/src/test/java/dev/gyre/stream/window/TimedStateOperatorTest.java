@@ -225,18 +225,18 @@ class TimedStateOperatorTest {
     }
 
     @Test
-    void obsoleteQueueEntryIsDropped() {
+    void timerThatWasBroughtForwardLeavesNothingAtItsOldTimes() {
         var group = new TimerState(HeapBackend.INSTANCE, Operator.NO_TIME);
         var entry = group.entry(7L, KeyHash.of(7L));
         for (long time = 100; time > 0; time -= 10) {
             group.setTimer(entry, time);
         }
-        assertThat(group.queueSize()).isEqualTo(10);
+        assertThat(group.nextTimer()).isEqualTo(10);
         group.advance(10, (ringing, rung, time) -> group.setTimer(rung, 1000));
         group.advance(100, (ringing, rung, time) -> {
             throw new AssertionError("it was moved on from " + time);
         });
-        assertThat(group.queueSize()).isOne();
+        assertThat(group.nextTimer()).isEqualTo(1000);
     }
 
     @Test

@@ -1,0 +1,166 @@
+package dev.gyre.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.stream.codec.BytesIn;
+import dev.gyre.stream.codec.BytesOut;
+import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.stream.exchange.KeyHash;
+import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.operator.KeyedStateOperator;
+import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.operator.RecordFailure;
+import dev.gyre.stream.operator.Terminal;
+import dev.gyre.stream.state.GroupSnapshotOutput;
+import dev.gyre.stream.state.GroupState;
+import dev.gyre.stream.state.GroupStates;
+import dev.gyre.stream.state.StateBackend;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** One keyed operator that owns all key groups, and that a test drives without a worker. */
+final class DrivenOperator {
+    final KeyedStateOperator<?> operator;
+
+    private final Vertex.Site site;
+    private final List<Operator> inputs;
+    private final List<Emitted> output = new ArrayList<>();
+
+    /** An output record, or a record that was skipped because a guarded function has failed. */
+    record Emitted(String key, String value, long time) {}
+
+    /** The sections of each key group: the whole group, followed by changes. */
+    static final class Snapshot implements GroupSnapshotOutput {
+        private final Map<Integer, List<BytesOut>> chains = new TreeMap<>();
+        private final Map<Integer, List<BytesOut>> previous;
+        private final Types types;
+        private BytesOut section = new BytesOut();
+
+        Snapshot(Types types, Optional<Snapshot> previous) {
+            this.types = types;
+            this.previous = previous.map(snapshot -> snapshot.chains).orElse(Map.of());
+        }
+
+        @Override
+        public boolean reuse(String operator, int group) {
+            var chain = previous.get(group);
+            if (chain != null) {
+                chains.put(group, new ArrayList<>(chain));
+            }
+            return chain != null;
+        }
+
+        @Override
+        public ValueWriter begin(String operator, int group) {
+            section = new BytesOut();
+            chains.computeIfAbsent(group, first -> new ArrayList<>()).add(section);
+            return new ValueWriter(types, section, operator);
+        }
+
+        @Override
+        public Optional<ValueWriter> beginChanges(String operator, int group) {
+            return reuse(operator, group) ? Optional.of(begin(operator, group)) : Optional.empty();
+        }
+
+        @Override
+        public int end() {
+            return section.size();
+        }
+
+        boolean hasChanges() {
+            return chains.values().stream().anyMatch(chain -> chain.size() > 1);
+        }
+
+        private GroupState read(int group, KeyedStateOperator<?> reader) {
+            var sections = chains.getOrDefault(group, List.of()).stream()
+                    .map(bytes -> new BytesIn(bytes.toBytes(), "a section"))
+                    .toList();
+            var state = reader.read(
+                    sections.stream().map(in -> new ValueReader(types, in)).toList());
+            sections.forEach(BytesIn::end);
+            return state;
+        }
+    }
+
+    /** Creates an operator that owns no group yet. */
+    DrivenOperator(Vertex.PortsFactory factory, int groups, StateBackend backend, Types types) {
+        site = new Vertex.Site(0, groups, backend, types);
+        inputs = factory.create(site, new Terminal() {
+            @Override
+            public void record(Object key, int hash, Object value, long time) {
+                output.add(new Emitted(key.toString(), value.toString(), time));
+            }
+        });
+        operator = (KeyedStateOperator<?>) inputs.getFirst();
+    }
+
+    int groups() {
+        return site.groups();
+    }
+
+    DrivenOperator open() {
+        for (int group = 0; group < groups(); group++) {
+            operator.open(group);
+        }
+        return this;
+    }
+
+    /** Loads a snapshot that has the same number of groups, and that later snapshots may refer to. */
+    void restore(Snapshot snapshot) {
+        for (int group = 0; group < groups(); group++) {
+            var chain = snapshot.chains.get(group);
+            if (chain == null) {
+                operator.open(group);
+            } else {
+                operator.adopt(group, snapshot.read(group, operator));
+                operator.markStored(group, chain.getFirst().size());
+            }
+        }
+    }
+
+    /** Loads a snapshot that has any number of groups. */
+    void rekey(Snapshot snapshot) {
+        open();
+        for (int group : snapshot.chains.keySet()) {
+            var state = snapshot.read(group, operator);
+            operator.rekey(group, state);
+            state.discard();
+        }
+        operator.endRestore(true);
+    }
+
+    /** Takes over all groups as in a rescale between processes. */
+    void takeOver(DrivenOperator other) {
+        for (int group = 0; group < groups(); group++) {
+            GroupStates.read(operator, group, GroupStates.write(other.operator, group, site.types()), site.types());
+        }
+    }
+
+    void record(boolean isRight, Object key, Object value, long time) {
+        try {
+            (isRight ? inputs.getLast() : inputs.getFirst()).record(key, KeyHash.of(key), value, time);
+        } catch (RecordFailure failure) {
+            assertThat(failure).hasRootCauseInstanceOf(ArithmeticException.class);
+            output.add(new Emitted(key.toString(), "skipped", time));
+        }
+    }
+
+    /** Returns the output since the previous call. */
+    List<Emitted> take() {
+        var taken = List.copyOf(output);
+        output.clear();
+        return taken;
+    }
+
+    void discard() {
+        operator.endSnapshot();
+        for (int group = 0; group < groups(); group++) {
+            operator.release(group).ifPresent(state -> ((GroupState) state).discard());
+        }
+    }
+}
