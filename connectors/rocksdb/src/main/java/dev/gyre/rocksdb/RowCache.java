@@ -33,8 +33,7 @@ final class RowCache {
     private final List<ChangeLog> appended = new ArrayList<>(1);
 
     /** The view that is being made of the group, in which tables register instead of writing themselves. */
-    @Nullable
-    FrozenGroup freezing;
+    @Nullable FrozenGroup freezing;
 
     RowCache(Database database, CacheBudget budget) {
         this.database = database;
