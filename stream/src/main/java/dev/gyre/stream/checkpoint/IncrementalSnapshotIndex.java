@@ -80,6 +80,9 @@ public final class IncrementalSnapshotIndex {
     private SortedSet<String> usable = new TreeSet<>();
     private long latestSnapshot;
 
+    /** Whether a snapshot has been aborted since the last commit. */
+    private boolean hasAborted;
+
     /**
      * The way in which a new section continues a chain.
      *
@@ -97,6 +100,7 @@ public final class IncrementalSnapshotIndex {
     /** Initializes the index with the locations of the key groups that were restored from a committed snapshot. */
     public void restored(RestoredLocations locations) {
         kept = locations.kept();
+        growth.putAll(locations.growth());
         for (var chain : locations.own()) {
             var section = chain.getFirst().section();
             latest.computeIfAbsent(section.operator(), first -> new LinkedHashMap<>())
@@ -252,11 +256,14 @@ public final class IncrementalSnapshotIndex {
     }
 
     /**
-     * Makes the next part self-contained. Called when a snapshot is aborted, possibly because older objects are
-     * missing.
+     * Records that a snapshot was aborted. The last committed one still has its objects, so the next part may refer to them.
+     * If that snapshot is aborted too, the cause may be that somebody has deleted them, and parts become self-contained.
      */
-    public void forgetUsable() {
-        usable = new TreeSet<>();
+    public void aborted() {
+        if (hasAborted) {
+            usable = new TreeSet<>();
+        }
+        hasAborted = true;
     }
 
     private void use(List<SectionRef> chain) {
@@ -280,6 +287,7 @@ public final class IncrementalSnapshotIndex {
      * Allows the next part to refer to objects of a committed snapshot, which are kept until a later one is committed.
      */
     public void committed(long snapshot) {
+        hasAborted = false;
         if (snapshot == latestSnapshot) { // otherwise this worker did not finish a part of it
             chooseUsable();
         }

@@ -51,7 +51,7 @@ public final class LocationFact {
     }
 
     /** Returns whether the job writes to another store than that of its last snapshot, and so cannot refer to it. */
-    public static boolean hasChanged(ControlState state) {
+    static boolean hasChanged(ControlState state) {
         return !of(state.runningProgram()).equals(of(state.snapshotProgram()));
     }
 }

@@ -12,7 +12,6 @@ import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.state.DisplayText;
 import dev.gyre.stream.state.GroupState;
-import dev.gyre.stream.state.IncrementalState;
 import dev.gyre.stream.state.ObservedTypes;
 import dev.gyre.stream.state.StateTypeSignature;
 import java.util.ArrayDeque;
@@ -261,18 +260,21 @@ final class RestoredKeyGroups {
                 operator.open(group);
                 return 0;
             }
-            var state = decode(group, chain);
+            var readers = readersOf(group, chain);
+            var state = permanently(() -> operator.read(readers));
             operator.observeStored(state);
             operator.adopt(group, state);
-            if (locations.claim(new Section(name, group)).isEmpty()) { // another program may have written it
+            var section = new Section(name, group);
+            if (isFromEarlierRun || !locations.has(section)) { // another program may have written it
                 misplacedKey(group, state).ifPresent(key -> {
                     throw cannotRekey("for the key " + DisplayText.of(key) + " in key group " + group);
                 });
-            } else {
-                operator.markStored(group, chain.getFirst().length);
-                if (state instanceof IncrementalState changing && changing.foldsChanges()) {
-                    locations.keepChanges(new Section(name, group), chain, changing);
-                }
+            }
+            if (isFromEarlierRun && readers.stream().anyMatch(ValueReader::hasUsedCodec)) {
+                locations.decline(section); // no description shows whether the codec still writes these bytes
+            } else if (locations.has(section)) {
+                operator.markStored(group, chain.getFirst().length, size(chain));
+                locations.claim(section, chain, state);
             }
             return size(chain);
         }
@@ -315,12 +317,16 @@ final class RestoredKeyGroups {
         }
 
         private GroupState decode(int group, List<byte[]> chain) {
+            return permanently(() -> operator.read(readersOf(group, chain)));
+        }
+
+        private List<ValueReader> readersOf(int group, List<byte[]> chain) {
             var readers = new ArrayList<ValueReader>();
             for (var bytes : chain) {
                 var what = (readers.isEmpty() ? "key group " : "changes of key group ") + group;
                 readers.add(new ValueReader(types, new BytesIn(bytes, what + " of \"" + name + "\"")));
             }
-            return permanently(() -> operator.read(readers));
+            return readers;
         }
 
         /**

@@ -55,7 +55,6 @@ public final class RestoredState {
     private final TreeMap<String, List<Object>> prepared = new TreeMap<>();
 
     private final RestoredLocations locations = new RestoredLocations();
-    private boolean isFromEarlierRun;
     private boolean awaitsTypes;
 
     /** Creates an empty state, as for a job that starts without a snapshot. */
@@ -154,7 +153,6 @@ public final class RestoredState {
 
     /** Marks the snapshot as written before this process ran the job, possibly by another version of the program. */
     public void markFromEarlierRun() {
-        isFromEarlierRun = true;
         keyGroups.markFromEarlierRun();
     }
 
@@ -235,11 +233,12 @@ public final class RestoredState {
         return keyGroups.explain(failure);
     }
 
-    /** Records where the key groups of a part are stored, so that later snapshots can refer to them. */
+    /**
+     * Records where the key groups of a part are stored, so that later snapshots can refer to them. This must not be called
+     * for a {@linkplain SnapshotOrigin#FOREIGN foreign} snapshot.
+     */
     public void found(List<SectionRef> sections) {
-        if (!isFromEarlierRun) { // another version of the program may have used other type names
-            locations.add(sections);
-        }
+        locations.add(sections);
     }
 
     /** Returns the locations of the key groups that have been loaded. */

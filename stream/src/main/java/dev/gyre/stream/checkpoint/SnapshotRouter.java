@@ -243,6 +243,12 @@ public final class SnapshotRouter implements SnapshotStore {
         return reading(name, store -> store.read(name, offset, length));
     }
 
+    /** Asks the store that the job writes to. The end of an object is no failure to read it. */
+    @Override
+    public Promise<Boolean> hasByteAt(String name, long offset) {
+        return running().hasByteAt(name, offset);
+    }
+
     /** Deletes an object. The replay of a long log would flood a bucket, which is swept anyway, or a former store. */
     @Override
     public Promise<Deleted> delete(String name) {

@@ -17,6 +17,7 @@ import dev.gyre.stream.state.StateTypeSignature;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -30,31 +31,29 @@ public final class StateRestorer {
     private final SnapshotStore store;
     private final int workerId;
     private final Decision.GenerationStarted started;
+    private final SnapshotOrigin origin;
     private final RestoredState restored;
 
     private Optional<RuntimeException> incompatibility = Optional.empty();
     private Optional<Runnable> onGroupRead = Optional.empty();
 
-    /**
-     * Creates a reader of the snapshot that {@code started} names.
-     *
-     * @param isFromEarlierRun whether the snapshot was written before this process ran the job
-     */
+    /** Creates a reader of the snapshot that {@code started} names. */
     public StateRestorer(
             Plan plan,
             Types types,
             SnapshotStore store,
             int workerId,
             Decision.GenerationStarted started,
-            boolean isFromEarlierRun) {
+            SnapshotOrigin origin) {
         this.plan = plan;
         this.store = store;
         this.workerId = workerId;
         this.started = started;
+        this.origin = origin;
         this.restored = new RestoredState(types);
         restored.readBroadcastsOf(plan);
         started.snapshot().ifPresent(snapshot -> restored.finished(snapshot.finished()));
-        if (isFromEarlierRun) {
+        if (origin != SnapshotOrigin.THIS_RUN) {
             restored.markFromEarlierRun();
         }
     }
@@ -89,17 +88,29 @@ public final class StateRestorer {
             Predicate<String> names,
             Consumer<RestoredState> onDone,
             Consumer<RuntimeException> onFailed) {
-        stored.parts().forEach(part -> restored.found(part.sections()));
         Predicate<Section> wanted =
                 section -> !section.equals(StoredSnapshot.MANIFEST) && names.test(section.operator());
         Predicate<Section> unkeyed = section -> section.group() == Section.NO_GROUP;
         Predicate<Section> needed = section -> restored.needs(section, started.assignment(), workerId);
+        var located = locate(stored);
+        Runnable finish = () -> located.whenDone(all -> onDone.accept(restored));
         readAll(
                 stored,
                 wanted.and(unkeyed),
                 onFailed,
-                () -> readAll(
-                        stored, wanted.and(unkeyed.negate()).and(needed), onFailed, () -> onDone.accept(restored)));
+                () -> readAll(stored, wanted.and(unkeyed.negate()).and(needed), onFailed, finish));
+    }
+
+    /** Records where the key groups are, if later snapshots may refer to them, and measures the older objects. */
+    private Promise<?> locate(StoredSnapshot stored) {
+        var older = new TreeSet<String>();
+        if (origin != SnapshotOrigin.FOREIGN) {
+            stored.parts().forEach(part -> restored.found(part.sections()));
+            started.snapshot().orElseThrow().parts().forEach(part -> older.addAll(part.older()));
+        }
+        return Promise.all(older.stream()
+                .map(object -> restored.locations().measure(object, store))
+                .toList());
     }
 
     private void readAll(

@@ -46,6 +46,7 @@ public final class ValueReader {
     private Map<Long, Supplier<Written>> declared = Map.of();
 
     private int depth;
+    private boolean hasUsedCodec;
 
     /** A registered type in the form in which the input defines it. */
     sealed interface Written {
@@ -131,6 +132,11 @@ public final class ValueReader {
     public boolean nextSequence() {
         defined.clear();
         return in.remaining() > 0;
+    }
+
+    /** Returns whether a user-defined {@link Codec} has read any of the values, if a {@link ValueWriter} wrote them. */
+    public boolean hasUsedCodec() {
+        return hasUsedCodec;
     }
 
     /** Returns the offset of the next byte in the input. */
@@ -357,6 +363,7 @@ public final class ValueReader {
                         "\"" + name + "\" is not among the types that this job has registered (" + types.names()
                                 + "); register it with flow.types(…), or if its class has been renamed,"
                                 + " with flow.types(\"" + name + "\", …)"));
+        hasUsedCodec |= shape == TypeTags.CODED;
         return switch (shape) {
             case TypeTags.RECORD -> record(names, as(RegisteredRecord.class, "a record", form, at), at);
             case TypeTags.BEAN -> bean(names, as(RegisteredBean.class, "a JavaBean", form, at), at);

@@ -1,6 +1,7 @@
 package dev.gyre.stream.hosted;
 
 import dev.gyre.stream.checkpoint.RestoredState;
+import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import dev.gyre.stream.checkpoint.StateRestorer;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.control.CommittedSnapshot;
@@ -43,7 +44,7 @@ public record HostedSnapshot(Plan plan, Types types, Share share, RestoredState 
             Consumer<RuntimeException> onFailed) {
         var started =
                 new Decision.GenerationStarted(1, share.assignment, List.of(), List.of(), Optional.of(share.snapshot));
-        new StateRestorer(plan, types, store, share.reader, started, true)
+        new StateRestorer(plan, types, store, share.reader, started, SnapshotOrigin.FOREIGN)
                 .run(restored -> onDone.accept(new HostedSnapshot(plan, types, share, restored)), onFailed);
     }
 

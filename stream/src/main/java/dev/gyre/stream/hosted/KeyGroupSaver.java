@@ -38,7 +38,7 @@ final class KeyGroupSaver {
 
     /** Marks the operator's {@linkplain #found restored} key groups as unchanged. */
     void markUnchanged(KeyedStateOperator<?> operator) {
-        stored(operator.name()).forEach(operator::markStored);
+        stored(operator.name()).forEach((group, bytes) -> operator.markStored(group, bytes, bytes));
     }
 
     /**

@@ -10,6 +10,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SavepointFolder;
+import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import dev.gyre.stream.checkpoint.StateRestorer;
 import dev.gyre.stream.checkpoint.StoredSnapshot;
 import dev.gyre.stream.codec.Types;
@@ -192,7 +193,7 @@ public final class SnapshotCheck {
         var everything = Assignment.of(0, plan.groups(), List.of(0));
         var started = new Decision.GenerationStarted(1, everything, List.of(), List.of(), Optional.of(snapshot));
         var read = new CompletableFuture<RestoredState>();
-        var restorer = new StateRestorer(plan, types, store, 0, started, true);
+        var restorer = new StateRestorer(plan, types, store, 0, started, SnapshotOrigin.FOREIGN);
         restorer.readGroupsOnDemand(() -> {});
         restorer.read(stored, name::equals, read::complete, read::completeExceptionally);
         runUntil(read::isDone);

@@ -4,8 +4,8 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Timer;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
-import dev.gyre.stream.checkpoint.LocationFact;
 import dev.gyre.stream.checkpoint.RestoredState;
+import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.checkpoint.StateRestorer;
@@ -533,10 +533,9 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                     begin(started, restored, finished);
                 }
             };
-            boolean isFromEarlierRun =
-                    started.snapshot().get().generation() < firstGeneration || LocationFact.hasChanged(state);
+            var origin = SnapshotOrigin.of(started.snapshot().get(), state, firstGeneration);
             var store = parts.storeToRestoreFrom(state, node);
-            var restorer = new StateRestorer(settings.plan(), settings.types(), store, id(), started, isFromEarlierRun);
+            var restorer = new StateRestorer(settings.plan(), settings.types(), store, id(), started, origin);
             if (settings.plan().disk().isPresent()) {
                 restorer.readGroupsOnDemand(this::scheduleStep);
             }

@@ -587,9 +587,10 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
      * Marks a {@linkplain #restore restored} group as stored, so that later snapshots can refer to it until it changes.
      *
      * @param bytes the size of the group's full section
+     * @param totalBytes the size of that section and of the changes after it
      */
-    public final void markStored(int group, int bytes) {
-        storedBytes[group] = bytes;
+    public final void markStored(int group, int bytes, long totalBytes) {
+        storedBytes[group] = totalBytes;
         unchanged.set(group);
         incremental.set(group);
         if (sealed[group] instanceof IncrementalState state) {

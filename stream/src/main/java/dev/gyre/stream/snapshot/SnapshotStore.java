@@ -88,6 +88,19 @@ public interface SnapshotStore {
      */
     Promise<byte[]> read(String name, long offset, int length);
 
+    /**
+     * Returns a promise of whether an object extends beyond {@code offset}. The default implementation reads that byte, and
+     * fails like {@link #get}.
+     */
+    default Promise<Boolean> hasByteAt(String name, long offset) {
+        return read(name, offset, 1)
+                .then(read -> Promise.of(
+                        read instanceof Outcome.Failed<byte[]>(var error)
+                                        && error.code().equals(ErrorCode.PRECONDITION_FAILED)
+                                ? new Outcome.Ok<>(false)
+                                : read.map(bytes -> bytes.length > 0)));
+    }
+
     /** Deletes an object. Deleting one that does not exist succeeds, so the call can be retried. */
     Promise<Deleted> delete(String name);
 

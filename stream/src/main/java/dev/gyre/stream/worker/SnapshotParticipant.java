@@ -183,7 +183,7 @@ final class SnapshotParticipant {
     }
 
     void aborted(long snapshot) {
-        index.forgetUsable();
+        index.aborted();
         positions.remove(snapshot);
         stages.sources().forEach(source -> source.setPaused(false));
         stages.exchanges().forEach(stage -> stage.pauseAfter(Long.MAX_VALUE));

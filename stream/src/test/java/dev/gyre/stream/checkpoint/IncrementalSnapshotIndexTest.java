@@ -62,14 +62,17 @@ class IncrementalSnapshotIndexTest {
     }
 
     @Test
-    void afterASnapshotThatCameToNothingAllIsWrittenAnew() {
+    void onlyTheSecondAbortInARowMakesTheNextPartSelfContained() {
         taken(1, ref(1, "s1", 100));
         references.committed(1);
-        references.forgetUsable();
+        references.aborted();
+        assertThat(references.usable()).containsExactly("s1");
+        references.aborted();
         assertThat(references.usable()).isEmpty();
-        taken(3, ref(1, "s3", 100));
-        references.committed(3);
-        assertThat(references.usable()).containsExactly("s3");
+        taken(4, ref(1, "s4", 100));
+        references.committed(4);
+        references.aborted();
+        assertThat(references.usable()).containsExactly("s4");
     }
 
     @Test

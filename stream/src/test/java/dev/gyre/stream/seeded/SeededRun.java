@@ -1,5 +1,6 @@
 package dev.gyre.stream.seeded;
 
+import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import dev.gyre.stream.api.Keyed;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,8 +85,8 @@ public final class SeededRun {
      * @param next the same job, or another version of it
      */
     public SeededRun resumeAs(SeededJob next) {
+        stored.origin = next.equals(job) ? SnapshotOrigin.EARLIER_RUN : SnapshotOrigin.FOREIGN;
         job = next;
-        stored.isFromEarlierRun = true;
         return this;
     }
 

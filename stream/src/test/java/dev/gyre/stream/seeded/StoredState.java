@@ -2,6 +2,7 @@ package dev.gyre.stream.seeded;
 
 import dev.gyre.core.Promise;
 import dev.gyre.stream.checkpoint.RestoredState;
+import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.graph.Plan;
@@ -29,8 +30,8 @@ final class StoredState {
     /** The last snapshot that has begun. */
     long latest;
 
-    /** Whether the committed snapshot is from before the current run. */
-    boolean isFromEarlierRun;
+    /** The origin of the committed snapshot. */
+    SnapshotOrigin origin = SnapshotOrigin.THIS_RUN;
 
     private static <T> T now(Promise<T> promise) {
         return Objects.requireNonNull(promise.outcome()).orThrow();
@@ -54,14 +55,14 @@ final class StoredState {
         committed = latest;
         committedParts = List.copyOf(written);
         groups = keyGroups;
-        isFromEarlierRun = false;
+        origin = SnapshotOrigin.THIS_RUN;
         now(store.list()).stream().filter(name -> !needed.contains(name)).forEach(name -> now(store.delete(name)));
     }
 
     RestoredState restore(Plan plan, Types types, Assignment assignment, int worker) {
         var restored = new RestoredState(types);
         restored.readBroadcastsOf(plan);
-        if (isFromEarlierRun) {
+        if (origin != SnapshotOrigin.THIS_RUN) {
             restored.markFromEarlierRun();
         }
         if (committed > 0 && groups != assignment.groups()) {
@@ -71,7 +72,9 @@ final class StoredState {
                 .map(stored -> now(SnapshotPart.open(store, stored)))
                 .toList();
         for (var part : parts) {
-            restored.found(part.sections());
+            if (origin != SnapshotOrigin.FOREIGN) {
+                restored.found(part.sections());
+            }
             part.sections().stream()
                     .filter(ref -> ref.section().group() == Section.NO_GROUP)
                     .forEach(ref -> restored.add(ref.section(), now(part.read(ref)), false));
