@@ -270,10 +270,10 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
 
     /**
      * Ensures that the current snapshot gets a group's state as it was at the barrier. A record waits for this, so
-     * freezing is preferred to writing.
+     * freezing is preferred to writing. A group that stays sealed comes here again, and must keep its first view.
      */
     private void preserve(int group, G state) {
-        if (unwritten != null && unwritten.get(group)) {
+        if (unwritten != null && unwritten.get(group) && frozen[group] == null) {
             if (!unchanged.get(group)) {
                 frozen[group] = state.freeze().orElse(null);
                 canFreeze = frozen[group] != null;

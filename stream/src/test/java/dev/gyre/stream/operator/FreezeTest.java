@@ -12,6 +12,8 @@ import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.exchange.Numbers;
 import dev.gyre.stream.state.GroupSnapshotOutput;
 import dev.gyre.stream.state.HeapBackend;
+import dev.gyre.stream.state.StateTable;
+import dev.gyre.stream.state.StateTypeSignature;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -124,6 +126,47 @@ class FreezeTest {
         while (fold.writeGroups(1)) {}
 
         assertThat(next.states).containsEntry(7L, 2L);
+    }
+
+    /** Holds tables that something other than a record changes, as timers do. */
+    private static final class Timed extends KeyedStateOperator<StateTable> {
+        Timed() {
+            super("timed", GROUPS, new Recorder());
+        }
+
+        @Override
+        protected StateTable create() {
+            return HeapBackend.INSTANCE.newTable();
+        }
+
+        @Override
+        public StateTable read(ValueReader in) {
+            return create().readFrom(in);
+        }
+
+        @Override
+        public void record(Object key, int hash, Object value, long time) {
+            throw new AssertionError("no record has arrived since the restore");
+        }
+
+        void set(long value) {
+            changeable(0).put(7L, KeyHash.of(7L), value);
+        }
+    }
+
+    @Test
+    void groupThatChangesTwiceBeforeTheFirstRecordIsFrozenOnce() {
+        var timed = opened(new Timed());
+        timed.expectHandedOver(StateTypeSignature.of(Map.of("key Long", true)), Types.builtIn());
+        timed.set(1);
+        var written = new Written();
+
+        timed.beginSnapshot(written);
+        timed.set(2);
+        timed.set(3);
+        while (timed.writeGroups(1)) {}
+
+        assertThat(written.states).containsExactly(Map.entry(7L, 1L));
     }
 
     @Test
