@@ -50,6 +50,8 @@ class SnapshotAfterRestartTest {
     private final Map<Integer, Long> expected = new TreeMap<>();
     private final Job plain = job(() -> BALLAST, flow -> {});
 
+    private int maxWorkers = 1;
+
     @TempDir
     Path folder;
 
@@ -99,7 +101,7 @@ class SnapshotAfterRestartTest {
     private LocalJob start(Job job, int workers) throws InterruptedException {
         return LocalJob.start(
                 job,
-                LocalJob.Settings.workers(workers)
+                LocalJob.Settings.workers(workers).upTo(maxWorkers)
                         .snapshotEvery(Duration.ofHours(1))
                         .durableIn(folder.resolve("data")));
     }
@@ -119,7 +121,9 @@ class SnapshotAfterRestartTest {
         try (var running = start(job, workers)) {
             add(expected.isEmpty() ? 1 : 0, IntStream.range(0, KEYS));
             changeOneKey();
-            return snapshotBytes(running);
+            long bytes = snapshotBytes(running);
+            assertThat(((Answer.Standing) running.status().join()).workers()).hasSize(workers);
+            return bytes;
         }
     }
 
@@ -159,6 +163,7 @@ class SnapshotAfterRestartTest {
 
     @Test
     void sameProgramWritesOnlyItsChangesOnAnyNumberOfWorkers() throws Exception {
+        maxWorkers = 3;
         assertThat(run(plain, 2)).isGreaterThan(STATE_BYTES);
         for (int workers : List.of(2, 3, 1, 2)) {
             assertThat(run(plain, workers)).as("on %d workers", workers).isLessThan(LITTLE);
@@ -254,7 +259,9 @@ class SnapshotAfterRestartTest {
         run(plain, 1);
         Key.LOWEST.set(KEYS / 2);
         try {
-            assertThatThrownBy(() -> start(plain, 1).close()).hasMessageContaining("would not find it");
+            assertThatThrownBy(() -> {
+ try (var running = start(plain, 1)) { running.await(Duration.ofSeconds(30)); }
+ }).hasMessageContaining("would not find it");
         } finally {
             Key.LOWEST.set(0);
         }

@@ -151,6 +151,23 @@ class StoredTest {
         assertThat(MakeRelease.lines(folder)).isEqualTo(expected());
     }
 
+    /** The new snapshot may refer to sections of the old format, and add changes to them. */
+    @ParameterizedTest
+    @MethodSource(RELEASES)
+    void jobResumesFromItsFirstSnapshotAfterAnUpgrade(Path release) throws Exception {
+        assumeThat(release.resolve(MakeRelease.CHANGED_JOB))
+                .as("what this format does not have")
+                .exists();
+        Archive.unpack(release.resolve(MakeRelease.CHANGED_JOB), folder);
+        var orders = new Orders(120, MakeRelease.ORDERS);
+        var lines = TextFiles.transactional(MakeRelease.output(folder));
+        try (var running = MakeRelease.start(Cards::job, orders, lines, folder)) {
+            MakeRelease.snapshot(running, orders);
+        }
+        goOn(Cards::job);
+        assertThat(MakeRelease.lines(folder)).isEqualTo(expected());
+    }
+
     @ParameterizedTest
     @MethodSource("archivesWithTables")
     void jobWithTablesResumesOnTheHeap(Path archive) throws Exception {

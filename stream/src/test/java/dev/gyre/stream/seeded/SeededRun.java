@@ -119,6 +119,9 @@ public final class SeededRun {
             generation.close();
         }
         output.rollBackTo(stored.committed);
+        if (isKilled && generations % 2 == 0 && stored.origin == SnapshotOrigin.THIS_RUN) {
+            stored.origin = SnapshotOrigin.EARLIER_RUN; // every other kill ends the process
+        }
     }
 
     /** Runs a generation until it has ended or has taken {@code maxSteps}. */
