@@ -101,7 +101,8 @@ class SnapshotAfterRestartTest {
     private LocalJob start(Job job, int workers) throws InterruptedException {
         return LocalJob.start(
                 job,
-                LocalJob.Settings.workers(workers).upTo(maxWorkers)
+                LocalJob.Settings.workers(workers)
+                        .upTo(maxWorkers)
                         .snapshotEvery(Duration.ofHours(1))
                         .durableIn(folder.resolve("data")));
     }
@@ -260,8 +261,11 @@ class SnapshotAfterRestartTest {
         Key.LOWEST.set(KEYS / 2);
         try {
             assertThatThrownBy(() -> {
- try (var running = start(plain, 1)) { running.await(Duration.ofSeconds(30)); }
- }).hasMessageContaining("would not find it");
+                        try (var running = start(plain, 1)) {
+                            running.await(Duration.ofSeconds(30));
+                        }
+                    })
+                    .hasMessageContaining("would not find it");
         } finally {
             Key.LOWEST.set(0);
         }

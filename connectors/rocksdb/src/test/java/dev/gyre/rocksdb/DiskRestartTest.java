@@ -58,9 +58,8 @@ class DiskRestartTest {
                         .<Last, Boolean>stateful("last", DiskRestartTest::remember)
                         .values()
                         .sink("checks", Sinks.collecting(checks)));
-        var settings = LocalJob.Settings.workers(1)
-                .snapshotEvery(Duration.ofHours(1))
-                .durableIn(folder.resolve("data"));
+        var settings =
+                LocalJob.Settings.workers(1).snapshotEvery(Duration.ofHours(1)).durableIn(folder.resolve("data"));
         var patiently = await().pollInterval(Duration.ofMillis(5)).atMost(Duration.ofMinutes(1));
         try (var running = LocalJob.start(job.stateIn(storage), settings)) {
             for (int count : records) {

@@ -1,7 +1,7 @@
 package dev.gyre.stream.seeded;
 
-import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import dev.gyre.stream.api.Keyed;
+import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
