@@ -236,7 +236,7 @@ final class MakeRelease {
         }
     }
 
-    static void snapshot(LocalJob running, Orders orders) throws InterruptedException {
+    private static void snapshot(LocalJob running, Orders orders) throws InterruptedException {
         awaitRead(orders);
         if (!(running.snapshot().join() instanceof Answer.Done)) {
             throw new IllegalStateException("there is no snapshot");

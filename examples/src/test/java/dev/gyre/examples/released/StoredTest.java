@@ -13,6 +13,7 @@ import dev.gyre.core.host.DirectoryStorage;
 import dev.gyre.core.host.LocalClient;
 import dev.gyre.examples.streamcount.StreamCountNode;
 import dev.gyre.raft.storage.RaftLogReader;
+import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.TextFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,7 +164,10 @@ class StoredTest {
         var orders = new Orders(120, MakeRelease.ORDERS);
         var lines = TextFiles.transactional(MakeRelease.output(folder));
         try (var running = MakeRelease.start(Cards::job, orders, lines, folder)) {
-            MakeRelease.snapshot(running, orders);
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> orders.read().getOrDefault("north", 0L) == orders.open().get());
+            assertThat(running.snapshot().join()).isInstanceOf(Answer.Done.class);
         }
         goOn(Cards::job);
         assertThat(MakeRelease.lines(folder)).isEqualTo(expected());
