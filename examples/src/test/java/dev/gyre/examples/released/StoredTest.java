@@ -163,7 +163,8 @@ class StoredTest {
         Archive.unpack(release.resolve(MakeRelease.CHANGED_JOB), folder);
         var orders = new Orders(120, MakeRelease.ORDERS);
         var lines = TextFiles.transactional(MakeRelease.output(folder));
-        try (var running = MakeRelease.start(Cards::job, orders, lines, folder)) {
+        // Like the stored job's, this sink has no identity, so that the program is the same.
+        try (var running = MakeRelease.start(Cards::job, orders, lines::open, folder)) {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> orders.read().getOrDefault("north", 0L) == orders.open().get());
