@@ -2,6 +2,7 @@ package dev.gyre.bench.nexmark;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.bench.Input;
 import dev.gyre.bench.InputSource;
 import dev.gyre.bench.nexmark.queries.Query;
 import dev.gyre.bench.nexmark.queries.Windowing;
@@ -79,13 +80,27 @@ class NexmarkTest {
     }
 
     private void runUndisturbed(Query query, int workers) throws Exception {
-        var input = new GatedInput(generator(query));
+        run(query, generator(query), workers);
+        assertEqualsSql(query);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"Q9", "Q18", "Q19"})
+    void breaksTiesAsSqlDoes(Query query) throws Exception {
+        var tied = new TiedBids(DENSE);
+        run(query, tied, 3);
+        try (var oracle = new Oracle(tied)) {
+            assertRows(query, oracle.rows(query));
+        }
+    }
+
+    private void run(Query query, Input<Event> events, int workers) throws InterruptedException {
+        var input = new GatedInput(events);
         try (var running = LocalJob.start(
                 job(query, input), LocalJob.Settings.workers(workers).restarts(0))) {
             complete(running, input);
         }
         assertThat(input.readers()).isEqualTo(workers);
-        assertEqualsSql(query);
     }
 
     @ParameterizedTest
@@ -137,7 +152,10 @@ class NexmarkTest {
     }
 
     private void assertEqualsSql(Query query) throws IOException {
-        var expected = EXPECTED.getOrDefault(query, List.of());
+        assertRows(query, EXPECTED.getOrDefault(query, List.of()));
+    }
+
+    private void assertRows(Query query, List<String> expected) throws IOException {
         assertThat(expected).isNotEmpty();
         var changes = committedChanges(query);
         var surplus = new HashMap<String, Integer>();

@@ -1,5 +1,6 @@
 package dev.gyre.bench.nexmark;
 
+import dev.gyre.bench.Input;
 import dev.gyre.bench.nexmark.queries.Query;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,17 +13,20 @@ import java.util.List;
 import java.util.Objects;
 import java.util.StringJoiner;
 
-/** An SQLite database with the events of a generator, and the queries of {@code queries.sql}. */
+/** An SQLite database with the events of an input, and the queries of {@code queries.sql}. */
 final class Oracle implements AutoCloseable {
     private final Connection connection = DriverManager.getConnection("jdbc:sqlite::memory:");
 
-    Oracle(Generator generator) throws IOException, SQLException {
+    Oracle(Input<Event> input) throws IOException, SQLException {
         try (var script = Objects.requireNonNull(Oracle.class.getResourceAsStream("queries.sql"));
                 var statement = connection.createStatement()) {
             statement.executeUpdate(new String(script.readAllBytes(), StandardCharsets.UTF_8));
         }
-        for (long number = 0; number < generator.events(); number++) {
-            var event = generator.event(number);
+        var events = new ArrayList<Event>();
+        for (long position = 0; position < input.length(); position++) {
+            input.read(position, events::add);
+        }
+        for (var event : events) {
             insert(event.getClass().getSimpleName(), event);
         }
         for (var row : Generator.sideInput()) {
