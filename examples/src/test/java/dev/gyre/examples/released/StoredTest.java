@@ -167,7 +167,8 @@ class StoredTest {
         try (var running = MakeRelease.start(Cards::job, orders, lines::open, folder)) {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
-                    .until(() -> orders.read().getOrDefault("north", 0L) == orders.open().get());
+                    .until(() -> orders.read().getOrDefault("north", 0L)
+                            == orders.open().get());
             assertThat(running.snapshot().join()).isInstanceOf(Answer.Done.class);
         }
         goOn(Cards::job);

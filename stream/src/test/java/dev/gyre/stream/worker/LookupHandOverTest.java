@@ -39,7 +39,10 @@ class LookupHandOverTest {
                     .keyBy("key", number -> number)
                     .mapAsync("lookup", RECORDS, Duration.ofDays(1), this::call)
                     .values()
-                    .sink("out", context -> (number, time) -> written.get(context.worker()).add(number)));
+                    .sink(
+                            "out",
+                            context -> (number, time) ->
+                                    written.get(context.worker()).add(number)));
 
     private final List<Node> nodes = List.of(new Node(0), new Node(1));
 
