@@ -164,7 +164,7 @@ class StoredTest {
         var orders = new Orders(120, MakeRelease.ORDERS);
         var lines = TextFiles.transactional(MakeRelease.output(folder));
         // Like the stored job's, this sink has no identity, so that the program is the same.
-        try (var running = MakeRelease.start(Cards::job, orders, lines::open, folder)) {
+        try (var running = MakeRelease.start(Cards::job, orders, context -> lines.open(context), folder)) {
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
                     .until(() -> orders.read().getOrDefault("north", 0L)
