@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DiskRestartTest {
     private static final int KEYS = 400;
     private static final String BALLAST = "x".repeat(1_000);
-    private static final long LITTLE = KEYS * BALLAST.length() / 10;
+    private static final long STATE_BYTES = (long) KEYS * BALLAST.length();
 
     private final AtomicLong limit = new AtomicLong();
     private final ConcurrentLinkedQueue<Boolean> checks = new ConcurrentLinkedQueue<>();
@@ -84,7 +84,7 @@ class DiskRestartTest {
     @Test
     void stateThatHasGrownByChangesIsNotWrittenAgain() throws InterruptedException {
         run(disk(), 40, 90, 90, 90, 90);
-        assertThat(run(disk(), 5)).isLessThan(LITTLE);
+        assertThat(run(disk(), 5)).isLessThan(STATE_BYTES / 10);
         run(disk(), KEYS);
     }
 
@@ -92,7 +92,7 @@ class DiskRestartTest {
     void heapAndDiskContinueEachOthersChains() throws InterruptedException {
         run(StateStorage.heap(), KEYS);
         for (var storage : List.of(disk(), StateStorage.heap(), disk())) {
-            assertThat(run(storage, 2)).isLessThan(KEYS * BALLAST.length() * 2 / 3);
+            assertThat(run(storage, 2)).isLessThan(STATE_BYTES * 2 / 3);
         }
         run(StateStorage.heap(), KEYS);
     }
