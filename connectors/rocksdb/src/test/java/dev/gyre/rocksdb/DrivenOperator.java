@@ -118,7 +118,8 @@ final class DrivenOperator {
                 operator.open(group);
             } else {
                 operator.adopt(group, snapshot.read(group, operator));
-                operator.markStored(group, chain.getFirst().size());
+                long bytes = chain.stream().mapToLong(BytesOut::size).sum();
+                operator.markStored(group, chain.getFirst().size(), bytes);
             }
         }
     }
