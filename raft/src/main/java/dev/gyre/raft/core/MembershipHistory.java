@@ -49,6 +49,20 @@ final class MembershipHistory {
         return history.get(i).membership.isVoter(node);
     }
 
+    /** Returns whether a node is the only voter in the membership at {@code index} and in all later ones. */
+    boolean isSoleVoterFrom(long index, String node) {
+        for (int i = history.size() - 1; i >= 0; i--) {
+            var members = history.get(i).membership;
+            if (members.voters().size() != 1 || !members.outgoing().isEmpty() || !members.isVoter(node)) {
+                return false;
+            }
+            if (history.get(i).index <= index) {
+                break;
+            }
+        }
+        return true;
+    }
+
     void add(long index, Membership membership) {
         history.add(new Since(index, membership));
         copyLast();

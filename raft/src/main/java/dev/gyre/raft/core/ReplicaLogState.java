@@ -190,6 +190,11 @@ final class ReplicaLogState<E> {
         return memberships.at(commitIndex);
     }
 
+    /** Returns whether no other node is a voter in any membership that may be in effect. Learners may differ. */
+    boolean isSoleVoter(String node) {
+        return memberships.isSoleVoterFrom(commitIndex, node);
+    }
+
     // ---- the log
 
     void append(Entry<E> entry) {

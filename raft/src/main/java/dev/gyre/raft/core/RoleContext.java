@@ -274,11 +274,7 @@ final class RoleContext<E> {
 
     /** Returns whether this node is the only voter, so that it needs neither an election timeout nor votes. */
     boolean isSoleVoter() {
-        var members = replica.membership();
-        return members.voters().size() == 1
-                && members.isVoter(id)
-                && members.equals(replica.committedMembership())
-                && members.outgoing().isEmpty();
+        return replica.isSoleVoter(id);
     }
 
     void setStorageStalled(boolean stalls) {

@@ -4,6 +4,7 @@ import static dev.gyre.raft.core.Bench.append;
 import static dev.gyre.raft.core.Bench.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +89,31 @@ class CandidateTest {
         assertThat(bench.commitIndex()).as("the disk has not said so").isEqualTo(1);
         assertThat(bench.persist().committed()).hasSize(1);
         assertThat(bench.step(new Input.Read<>(1)).reads()).containsExactly(new ReadOutcome.Ready(1, 2));
+    }
+
+    /** Restarts n1, once the only member, with a log of membership changes that it does not know to be committed. */
+    private static Bench restartedAfter(Membership... changes) {
+        var entries = new ArrayList<Entry<String>>();
+        for (var members : changes) {
+            entries.add(new Entry.Configuration<>(entries.size() + 1, 1, members));
+        }
+        var first = Snapshot.initial(Membership.of(List.of("n1")));
+        return new Bench(Bench.settings(), new PersistedState<>(new HardState(1, "n1"), first, entries));
+    }
+
+    @Test
+    void soleVoterCampaignsAtOnceAfterItsLearnersHaveChanged() {
+        var bench = restartedAfter(new Membership(List.of("n1"), List.of(), List.of("n2")));
+        assertThat(bench.core().nextDeadlineNanos()).isEqualTo(bench.now());
+    }
+
+    /** The last change may be uncommitted, and n2 may then be a leader with a lease. */
+    @Test
+    void soleVoterWaitsIfAnotherVoterMayNotHaveLeftYet() {
+        var alone = Membership.of(List.of("n1"));
+        var both = Membership.of(List.of("n1", "n2"));
+        var bench = restartedAfter(alone.jointWith(both), both, both.jointWith(alone), alone);
+        assertThat(bench.core().nextDeadlineNanos()).isGreaterThan(bench.now());
     }
 
     @Test
