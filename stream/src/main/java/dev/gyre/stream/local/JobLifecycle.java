@@ -209,6 +209,8 @@ public final class JobLifecycle {
             if (phase == JobPhase.SUSPENDED) {
                 restoreCheck.end();
                 stopped.reach();
+            } else if (!wasComplete) {
+                restoreCheck.awaitNextGeneration(); // the decisions so far were those of earlier runs
             }
         }
 

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  */
 final class RestoreCheck {
     /** The longest wait. Some operators may never get a record. */
-    private static final Duration MAX_WAIT = Duration.ofSeconds(1);
+    static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
     /** A worker that is idle for this long has no records in flight, which take microseconds within a process. */
     private static final Duration QUIET = Duration.ofMillis(50);
@@ -32,14 +32,17 @@ final class RestoreCheck {
     synchronized void apply(Decision decision) {
         switch (decision) {
             case Decision.GenerationStarted started -> begin(started);
-            case Decision.Resumed resumed -> {
-                passedNanos.clear();
-                isOver = false;
-            }
+            case Decision.Resumed resumed -> awaitNextGeneration();
             case Decision.Completed completed -> end();
             case Decision.Suspended suspended -> end();
             default -> {}
         }
+    }
+
+    /** Forgets the current generation, which is about to be replaced. */
+    synchronized void awaitNextGeneration() {
+        passedNanos.clear();
+        isOver = false;
     }
 
     private void begin(Decision.GenerationStarted started) {
