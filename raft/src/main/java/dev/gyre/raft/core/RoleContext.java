@@ -189,8 +189,8 @@ final class RoleContext<E> {
             become(new Follower<>(this, leader), term, votedFor);
         }
         var follower = (Follower<E>) role;
+        termsWithoutLeader = 0; // before the timer is restarted, or it would still be extended
         follower.heardFrom(leader);
-        termsWithoutLeader = 0;
         withholdVotesUntilNanos = now + settings.timing().electionTimeoutMinNanos();
         return follower;
     }

@@ -11,9 +11,12 @@ final class VoteHandler<E> {
     /** Answers a pre-vote request. It changes neither term nor vote, so a grant need not wait for storage (§9.6). */
     void preVote(Message.RequestPreVote<E> request) {
         var required = node.replica().acknowledgedEndWith(request.from(), request.last(), request.term());
+        // Only a real vote request is a witness. Even one that this node must refuse may free it to campaign itself.
+        boolean wouldEndLoss = node.replica().hasLostEntries()
+                && required.equals(node.replica().log().last());
         boolean granted = request.term() > node.term()
                 && !node.hasLiveLeader()
-                && request.last().isAtLeastAsUpToDateAs(required);
+                && (wouldEndLoss || request.last().isAtLeastAsUpToDateAs(required));
         long term = granted ? request.term() : node.term();
         var reply = new Message.PreVoteReply<E>(node.id(), request.from(), term, granted);
         if (granted) {

@@ -116,6 +116,38 @@ class CandidateTest {
         assertThat(bench.core().nextDeadlineNanos()).isGreaterThan(bench.now());
     }
 
+    /** The leader may crash right after its first message. */
+    @Test
+    void firstMessageOfALeaderEndsTheBackOff() {
+        var bench = Bench.bench();
+        for (long term = 1; term <= 5; term++) {
+            bench.receive(new Message.RequestVote<>("n2", "n1", term, Position.START, false));
+            bench.persist();
+        }
+        bench.receive(append(5, Position.START, 0, entry(1, 5)));
+        assertThat(bench.core().nextDeadlineNanos() - bench.now()).isLessThan(Bench.TIMING.electionTimeoutMaxNanos());
+    }
+
+    /** n1 may not campaign while it lacks entries, and may not elect n2, whose log is shorter than what n1 has left. */
+    @Test
+    void oneOfTwoVotersCampaignsAgainAfterLosingEntriesThatOnlyItHad() {
+        var first = Snapshot.initial(Membership.of(List.of("n1", "n2")));
+        var state = new PersistedState<>(new HardState(1, "n1"), first, List.of(entry(1, 1), entry(2, 1)));
+        var bench = new Bench(Bench.settings(), state);
+        bench.core().lacksNoMembersUpTo(new Position(3, 1));
+        bench.pass(1_000);
+
+        assertThat(bench.receive(new Message.RequestPreVote<>("n2", "n1", 2, new Position(1, 1)))
+                        .send())
+                .containsExactly(new Message.PreVoteReply<>("n1", "n2", 2, true));
+        bench.receive(new Message.RequestVote<>("n2", "n1", 2, new Position(1, 1), false));
+        bench.persist();
+        bench.tick();
+        bench.tick();
+
+        assertThat(bench.leadership().role()).isEqualTo(RoleName.PRE_CANDIDATE);
+    }
+
     @Test
     void nodeWhoseDiskHangsDoesNotCampaign() {
         var bench = Bench.bench();

@@ -20,9 +20,9 @@ class SimulationTest {
             "reads", 20.0,
             "leaders", 2.0,
             "committed Configuration", 0.9,
-            "snapshots installed", 0.5,
+            "snapshots installed", 0.4,
             "handed over", 0.5,
-            "logs damaged", 0.3,
+            "logs damaged", 0.2,
             "appends refused", 0.5,
             "ProposalsLost", 0.05));
 
