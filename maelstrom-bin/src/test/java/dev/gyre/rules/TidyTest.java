@@ -15,6 +15,9 @@ class TidyTest {
     /** Assembled so that this file does not break its own rule. */
     private static final Pattern LOOSE_END = Pattern.compile("TO" + "DO|FIX" + "ME|XX" + "X");
 
+    /** Not anchored, because inside a comment such a marker compiles, and the formatter indents it. */
+    private static final Pattern CONFLICT_MARKER = Pattern.compile("<{7}|>{7} \\w");
+
     private static final Pattern CATCHES_ALL = Pattern.compile("catch \\((final )?Throwable\\b");
 
     @Test
@@ -24,6 +27,7 @@ class TidyTest {
             var lines = Files.readAllLines(file);
             for (int i = 0; i < lines.size(); i++) {
                 if (LOOSE_END.matcher(lines.get(i)).find()
+                        || CONFLICT_MARKER.matcher(lines.get(i)).find()
                         || CATCHES_ALL.matcher(lines.get(i)).find()) {
                     faults.add(Project.name(file) + ":" + (i + 1) + ": "
                             + lines.get(i).strip());

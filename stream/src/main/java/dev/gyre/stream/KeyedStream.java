@@ -52,13 +52,8 @@ import java.util.function.Supplier;
  * <p><b>State.</b> Each stateful operator has a name, which must be unique among the job's stateful operators, sources
  * and sinks; a blank or duplicate name causes an {@link IllegalArgumentException}. The state is included in snapshots
  * under that name, is restored after a failure, and migrates with its key when the job is rescaled. Keys and state must
- * <<<<<<< HEAD
- * be of {@linkplain Job.Flow#types(Class[]) types that the job can serialize}. State is kept on the Java heap and
- * must fit there, unless the job is configured to keep it on disk; see {@code docs/connectors/rocksdb.md}.
- * =======
  * be of {@linkplain Job.Flow#types(Class[]) types that the job can serialize}. State is kept on the Java heap, unless the job
  * {@linkplain Job#stateIn keeps it on disk}.
- * >>>>>>> 43399207 (rocksdb: the manual; compaction for few writes; a warning for snapshots in memory)
  *
  * <p>The general rules of {@link Stream} for order, timestamps, functions and exceptions apply here as well.
  *
