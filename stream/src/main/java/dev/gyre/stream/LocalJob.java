@@ -75,7 +75,8 @@ import org.jspecify.annotations.Nullable;
  * or sink throws, all workers restart from the last committed snapshot, or from the beginning if there is none. If the
  * failure {@linkplain Settings#restarts(int) persists}, the job stops and {@link #await()} throws a
  * {@link JobException}. A {@linkplain Settings#durableIn durable} job also resumes from its last snapshot when the
- * process is started again. All keyed state is held on the Java heap.
+ * process is started again. Keyed state is held on the Java heap, unless the job
+ * {@linkplain Job#stateIn keeps it on disk}.
  *
  * <h2>Requests</h2>
  *
@@ -285,7 +286,8 @@ public final class LocalJob implements AutoCloseable {
         stores = loop -> directory.map(folder -> folder.store(loop)).orElseGet(() -> memory.store(loop));
         lifecycle = new JobLifecycle(
                 settings.maxWorkers,
-                settings.data.isPresent() || job.readableSavepoint().isPresent() || isInBucket,
+                settings.data.isPresent(),
+                job.readableSavepoint().isPresent() || isInBucket,
                 (own, adopted) -> own.isPresent()
                         ? refusal(job, new SnapshotCheck(own.get(), stores))
                         : refusalOfFirstStart(job, adopted.filter(first -> !SnapshotLocation.isUrl(first.folder())))
@@ -407,7 +409,8 @@ public final class LocalJob implements AutoCloseable {
      * <p>The job may be a changed version of the one that wrote the snapshot; state is matched to operators by name.
      * The snapshot's manifest is compared with the job before any worker starts, even if the job is suspended. A changed
      * type may show only when the state is loaded or with the first records, so this method waits up to a second for
-     * those. A mismatch that shows later is thrown by {@link #await()}.
+     * those, and throws any permanent failure of that time. A later one is thrown by {@link #await()}. If the job has no
+     * state to restore, only {@code await} reports the failures of its workers, however early they occur.
      *
      * @throws JobException if a source {@linkplain dev.gyre.stream.api.Source#checkInputAtStart cannot be read}, if the
      *     job's {@linkplain Job#snapshotsIn bucket} cannot be used, if the
@@ -446,7 +449,10 @@ public final class LocalJob implements AutoCloseable {
                 started.resumeCompleted();
             }
             started.lifecycle.awaitRestoreCheck();
-            started.throwIfFailed();
+            // Any other job reports its failure from await, even if it has failed by now.
+            if (started.lifecycle.restoresState()) {
+                started.throwIfFailed();
+            }
             return started;
         } catch (InterruptedException | RuntimeException e) {
             started.close();

@@ -22,7 +22,6 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
@@ -330,17 +329,12 @@ class FailingJobTest {
 
     @Test
     void statusAndFailureTellTheSame() throws Exception {
-        var started = new CompletableFuture<Void>(); // else the start might be what throws
         var job = Job.named(
                 "j",
                 flow -> flow.source("in", Sources.of("a", "b"))
-                        .map(text -> {
-                            started.join();
-                            return Long.parseLong(text);
-                        })
+                        .map(Long::parseLong)
                         .discard());
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(2).restarts(0))) {
-            started.complete(null);
             assertThatThrownBy(running::awaitComplete).isInstanceOf(JobException.class);
             assertThat(running.failure()).get().isInstanceOf(JobException.class);
             assertThat(running.status().get())

@@ -7,7 +7,6 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sources;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -18,8 +17,6 @@ class JobEndTest {
     private static final String REASON = "job \"prices\" has ended: \"prices\" has no price for 700: add it";
 
     private final AtomicInteger attempts = new AtomicInteger();
-    /** Delays the failure until the job has started, because {@code start} might throw it otherwise. */
-    private final CompletableFuture<Void> started = new CompletableFuture<>();
 
     private Job job() {
         return Job.named(
@@ -27,7 +24,6 @@ class JobEndTest {
                 flow -> flow.source("in", Sources.range(0, 1_000))
                         .map(number -> {
                             if (number == 700) {
-                                started.join();
                                 attempts.incrementAndGet();
                                 throw new PermanentFailure("prices", "has no price for 700: add it");
                             }
@@ -39,7 +35,6 @@ class JobEndTest {
     @Test
     void everybodyWhoWaitsOrAsksIsToldWhy() throws Exception {
         try (var running = LocalJob.start(job(), LocalJob.Settings.workers(2))) {
-            started.complete(null);
             assertThatThrownBy(running::await).isInstanceOf(JobException.class).hasMessage(REASON);
             assertThatThrownBy(running::awaitComplete).isInstanceOf(JobException.class);
             assertThatThrownBy(() -> running.await(Duration.ofSeconds(1))).isInstanceOf(JobException.class);

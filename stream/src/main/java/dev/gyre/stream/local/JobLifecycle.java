@@ -41,6 +41,7 @@ public final class JobLifecycle {
     private volatile Optional<Savepoint> adoptedSavepoint = Optional.empty();
     private volatile @Nullable RuntimeException refusal;
     private volatile boolean isCheckingRestore;
+    private volatile boolean restoresState;
     private volatile boolean wasComplete;
     private volatile @Nullable RuntimeException workerFailure;
     private volatile Optional<RuntimeException> snapshotFailure = Optional.empty();
@@ -62,13 +63,20 @@ public final class JobLifecycle {
      * Creates the life cycle of a job that is about to start.
      *
      * @param workers the number of nodes, including spares
-     * @param mayRestore whether the job may start from a snapshot or a savepoint
+     * @param isDurable whether an earlier run may have left a snapshot
+     * @param isGivenState whether the job starts from a savepoint, or from the snapshots in a bucket
      * @param onPermanentFailure is called on a node's thread, before any waiting thread is released
      */
-    public JobLifecycle(int workers, boolean mayRestore, Gate gate, Consumer<PermanentFailure> onPermanentFailure) {
+    public JobLifecycle(
+            int workers,
+            boolean isDurable,
+            boolean isGivenState,
+            Gate gate,
+            Consumer<PermanentFailure> onPermanentFailure) {
         this.gate = gate;
         this.registered = new CountDownLatch(workers);
-        this.isCheckingRestore = mayRestore;
+        this.isCheckingRestore = isDurable || isGivenState;
+        this.restoresState = isGivenState;
         this.onPermanentFailure = onPermanentFailure;
     }
 
@@ -124,6 +132,14 @@ public final class JobLifecycle {
     /** Returns whether an earlier run had left the job complete. */
     public boolean wasComplete() {
         return wasComplete;
+    }
+
+    /**
+     * Returns whether this run starts from a snapshot or a savepoint. The result is final once the workers are
+     * {@linkplain #awaitWorkers registered}.
+     */
+    public boolean restoresState() {
+        return restoresState;
     }
 
     /** Blocks briefly so that restored state which does not fit the program can show; see {@link RestoreCheck}. */
@@ -200,6 +216,9 @@ public final class JobLifecycle {
         public boolean mayBegin(Optional<CommittedSnapshot> own, Optional<Savepoint> adopted) {
             lastSnapshot = own;
             adoptedSavepoint = adopted;
+            if (own.isPresent() || adopted.isPresent()) {
+                restoresState = true;
+            }
             return super.mayBegin(own, adopted);
         }
 
