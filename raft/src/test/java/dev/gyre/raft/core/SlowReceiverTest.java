@@ -4,21 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a follower that needs longer for each snapshot chunk than the leader waits before it probes. */
 class SlowReceiverTest {
     private static final int CHUNK_BYTES = 4;
     private static final int CHUNKS = 14;
     private static final int STEP_MILLIS = 10;
-    private static final int CHUNK_MILLIS = 200;
 
     private final ArrayDeque<ChunkToSend> inbox = new ArrayDeque<>();
     private long sentBytes;
     private int sentMessages;
 
-    @Test
-    void isSentEveryByteOnce() {
+    @ParameterizedTest
+    @CsvSource({"200, 3", "300, 3", "1000, 5", "2000, 12"})
+    void isSentEveryByteOnce(int chunkMillis, int maxProbes) {
         var settings = new RaftSettings(
                 Bench.TIMING,
                 Bench.LIMITS,
@@ -35,7 +36,7 @@ class SlowReceiverTest {
         for (int millis = STEP_MILLIS; received < snapshot.sizeBytes() && millis < 60_000; millis += STEP_MILLIS) {
             bench.pass(STEP_MILLIS);
             carry(bench, bench.step(new Input.Tick<>()));
-            if (millis % CHUNK_MILLIS == 0 && !inbox.isEmpty()) {
+            if (millis % chunkMillis == 0 && !inbox.isEmpty()) {
                 var chunk = inbox.removeFirst();
                 received += chunk.offset() == received ? chunk.lengthBytes() : 0;
                 carry(bench, bench.receive(new Message.InstallSnapshotAck<>("n3", "n1", 1, snapshot.last(), received)));
@@ -44,7 +45,7 @@ class SlowReceiverTest {
 
         assertThat(received).isEqualTo(snapshot.sizeBytes());
         assertThat(sentBytes).isEqualTo(snapshot.sizeBytes());
-        assertThat(sentMessages).as("chunks and probes").isLessThanOrEqualTo(CHUNKS + 3);
+        assertThat(sentMessages).as("chunks and probes").isLessThanOrEqualTo(CHUNKS + maxProbes);
     }
 
     /** Queues the chunks, and answers heartbeats at once, as they wait for no disk. */
