@@ -4,7 +4,7 @@
 
   <groupId>dev.gyre</groupId>
   <artifactId>gyre</artifactId>
-  <version>0.2.0</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Gyre</name>
   <description>Distributed nodes as ordinary Java classes: write once, run under Maelstrom, in a simulator, and in one JVM.</description>
@@ -29,6 +29,7 @@
 
   <modules>
     <module>bom</module>
+    <module>test-support</module>
     <module>core</module>
     <module>raft</module>
     <module>stream</module>
@@ -49,6 +50,8 @@
   </modules>
 
   <properties>
+    <!-- The version of all modules. -->
+    <revision>0.3.0</revision>
     <!-- Set these two when publishing the jars: mvn -Pinstall deploy -Dgyre.url=… -Dgyre.scm=… -->
     <gyre.url/>
     <gyre.scm/>
@@ -79,6 +82,9 @@
     <!-- Simulations need the optimizing JIT compiler, but with its default inlining it takes more time than it saves.
          The connectors' tests are too short for it, and turn it off. -->
     <test.jit>-XX:FreqInlineSize=70 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 -XX:LoopOptsCount=5</test.jit>
+    <!-- The JUnit tags that a build leaves out; see Slow and Soak in test-support. -->
+    <excludedGroups>slow,soak</excludedGroups>
+    <gyre.effort>1</gyre.effort>
   </properties>
 
   <dependencyManagement>
@@ -166,6 +172,12 @@
         <groupId>dev.gyre</groupId>
         <artifactId>gyre-examples</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gyre</groupId>
+        <artifactId>gyre-test-support</artifactId>
+        <version>${project.version}</version>
+        <scope>test</scope>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -285,8 +297,7 @@
 
   <profiles>
     <profile>
-      <!-- "mvn -Pinstall": all that programs depend on, in the local repository within minutes: jars, sources, Javadoc, and poms that
-           need no parent. No tests, and none of the checks of the compiler that only whoever works on Gyre needs. -->
+      <!-- "mvn -Pinstall" puts the libraries into the local repository, with sources and Javadoc. It runs no tests. -->
       <id>install</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
@@ -295,15 +306,6 @@
       <build>
         <defaultGoal>install</defaultGoal>
         <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.self="override"/>
-              <annotationProcessorPaths combine.self="override"/>
-              <proc>none</proc>
-            </configuration>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
@@ -333,23 +335,6 @@
               <detectJavaApiLink>false</detectJavaApiLink>
               <detectOfflineLinks>false</detectOfflineLinks>
               <quiet>true</quiet>
-            </configuration>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.7.0</version>
-            <executions>
-              <execution>
-                <phase>process-resources</phase>
-                <goals>
-                  <goal>flatten</goal>
-                </goals>
-              </execution>
-            </executions>
-            <configuration>
-              <flattenMode>ossrh</flattenMode>
-              <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </plugin>
         </plugins>
@@ -396,120 +381,75 @@
       </build>
     </profile>
     <profile>
-      <!-- Runs the simulations with many more seeds. Each property can also be set on the command line. -->
-      <id>soak</id>
-      <properties>
-        <stream.mutants>common</stream.mutants>
-        <link.seeds>10000</link.seeds>
-        <checker.histories>20000</checker.histories>
-        <checker.transactions>100000</checker.transactions>
-        <raft.seeds>1000</raft.seeds>
-        <raft.service.seeds>10000</raft.service.seeds>
-        <raft.admin.seeds>10000</raft.admin.seeds>
-        <raft.rot.seeds>300</raft.rot.seeds>
-        <raft.quiescence.seeds>300</raft.quiescence.seeds>
-        <raft.kv.seeds>10000</raft.kv.seeds>
-        <raft.join.seeds>40</raft.join.seeds>
-        <raft.disk.seeds>1000</raft.disk.seeds>
-        <raft.churn.groups>10000</raft.churn.groups>
-        <gyre.lines>2000000</gyre.lines>
-        <replica.seeds>10000</replica.seeds>
-        <journal.seeds>100</journal.seeds>
-        <cuts.seeds>100</cuts.seeds>
-        <rescale.seeds>20000</rescale.seeds>
-        <control.seeds>300</control.seeds>
-        <store.seeds>60</store.seeds>
-        <disks.seeds>6</disks.seeds>
-        <job.seeds>10000</job.seeds>
-        <joblife.seeds>20000</joblife.seeds>
-        <eventtime.seeds>500</eventtime.seeds>
-        <types.seeds>2000</types.seeds>
-        <files.seeds>500</files.seeds>
-        <logrotate.seconds>120</logrotate.seconds>
-        <csv.load.megabytes>2048</csv.load.megabytes>
-        <elastic.seeds>5000</elastic.seeds>
-        <operators.seeds>5000</operators.seeds>
-        <orderedStore.seeds>2000</orderedStore.seeds>
-        <map.seeds>1000</map.seeds>
-        <clockAndLookup.seeds>100</clockAndLookup.seeds>
-        <queries.seeds>300</queries.seeds>
-        <keyOrder.seeds>300</keyOrder.seeds>
-        <flink.slow>true</flink.slow>
-        <rocksdb.seeds>400</rocksdb.seeds>
-        <rocksdb.jobs>30</rocksdb.jobs>
-        <nexmark.events>30000</nexmark.events>
-        <autoscale.seeds>50</autoscale.seeds>
-        <job.upgrade>true</job.upgrade>
-        <bucket.seeds>500</bucket.seeds>
-        <bucket.mutants>true</bucket.mutants>
-        <jdbc.slow>true</jdbc.slow>
-        <kafka.soak>true</kafka.soak>
-        <job.kills.stride>1</job.kills.stride>
-        <stream.count.seeds>1000</stream.count.seeds>
-        <workload.seeds>200</workload.seeds>
-        <workload.raft.seeds>60</workload.raft.seeds>
-      </properties>
+      <!-- Adds Error Prone and NullAway, which make compilation about five times as slow. -->
+      <id>strict</id>
       <build>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
+            <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <systemPropertyVariables>
-                <stream.mutants>${stream.mutants}</stream.mutants>
-                <link.seeds>${link.seeds}</link.seeds>
-                <checker.histories>${checker.histories}</checker.histories>
-                <checker.transactions>${checker.transactions}</checker.transactions>
-                <raft.seeds>${raft.seeds}</raft.seeds>
-                <raft.service.seeds>${raft.service.seeds}</raft.service.seeds>
-                <raft.admin.seeds>${raft.admin.seeds}</raft.admin.seeds>
-                <raft.rot.seeds>${raft.rot.seeds}</raft.rot.seeds>
-                <raft.quiescence.seeds>${raft.quiescence.seeds}</raft.quiescence.seeds>
-                <raft.kv.seeds>${raft.kv.seeds}</raft.kv.seeds>
-                <raft.join.seeds>${raft.join.seeds}</raft.join.seeds>
-                <raft.disk.seeds>${raft.disk.seeds}</raft.disk.seeds>
-                <raft.churn.groups>${raft.churn.groups}</raft.churn.groups>
-                <gyre.lines>${gyre.lines}</gyre.lines>
-                <replica.seeds>${replica.seeds}</replica.seeds>
-                <journal.seeds>${journal.seeds}</journal.seeds>
-                <cuts.seeds>${cuts.seeds}</cuts.seeds>
-                <rescale.seeds>${rescale.seeds}</rescale.seeds>
-                <control.seeds>${control.seeds}</control.seeds>
-                <store.seeds>${store.seeds}</store.seeds>
-                <disks.seeds>${disks.seeds}</disks.seeds>
-                <job.seeds>${job.seeds}</job.seeds>
-                <joblife.seeds>${joblife.seeds}</joblife.seeds>
-                <eventtime.seeds>${eventtime.seeds}</eventtime.seeds>
-                <types.seeds>${types.seeds}</types.seeds>
-                <files.seeds>${files.seeds}</files.seeds>
-                <logrotate.seconds>${logrotate.seconds}</logrotate.seconds>
-                <csv.load.megabytes>${csv.load.megabytes}</csv.load.megabytes>
-                <elastic.seeds>${elastic.seeds}</elastic.seeds>
-                <operators.seeds>${operators.seeds}</operators.seeds>
-                <orderedStore.seeds>${orderedStore.seeds}</orderedStore.seeds>
-                <map.seeds>${map.seeds}</map.seeds>
-                <clockAndLookup.seeds>${clockAndLookup.seeds}</clockAndLookup.seeds>
-                <queries.seeds>${queries.seeds}</queries.seeds>
-                <keyOrder.seeds>${keyOrder.seeds}</keyOrder.seeds>
-                <flink.slow>${flink.slow}</flink.slow>
-                <rocksdb.seeds>${rocksdb.seeds}</rocksdb.seeds>
-                <rocksdb.jobs>${rocksdb.jobs}</rocksdb.jobs>
-                <nexmark.events>${nexmark.events}</nexmark.events>
-                <autoscale.seeds>${autoscale.seeds}</autoscale.seeds>
-                <job.upgrade>${job.upgrade}</job.upgrade>
-                <bucket.seeds>${bucket.seeds}</bucket.seeds>
-                <bucket.mutants>${bucket.mutants}</bucket.mutants>
-                <jdbc.slow>${jdbc.slow}</jdbc.slow>
-                <kafka.soak>${kafka.soak}</kafka.soak>
-                <job.kills.stride>${job.kills.stride}</job.kills.stride>
-                <stream.count.seeds>${stream.count.seeds}</stream.count.seeds>
-                <workload.seeds>${workload.seeds}</workload.seeds>
-                <workload.raft.seeds>${workload.raft.seeds}</workload.raft.seeds>
-              </systemPropertyVariables>
+              <compilerArgs combine.children="append">
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
+                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
+                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
             </configuration>
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <!-- The tests that every commit must pass. -->
+      <id>ci</id>
+      <properties>
+        <excludedGroups>soak</excludedGroups>
+        <gyre.effort>2</gyre.effort>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Every test at its full size. -->
+      <id>soak</id>
+      <properties>
+        <excludedGroups/>
+        <gyre.effort>full</gyre.effort>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A test that is named with -Dtest runs whatever its tags, and need not exist in every module that is built. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+        <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
     </profile>
   </profiles>
 
@@ -558,40 +498,15 @@
             <fork>true</fork>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
+            <proc>none</proc>
             <compilerArgs>
               <!-- Disabled because they add only noise here: lints for implicit constructors, for module edges, and for annotations without a processor. -->
               <arg>-Xlint:all,-missing-explicit-ctor,-exports,-requires-automatic,-processing</arg>
               <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               <!-- The compiler exits before the optimizing JIT compiler would pay off. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-              <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-              <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -605,6 +520,9 @@
             <!-- Tests use internal packages, so they run on the class path. -->
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables>
+              <gyre.effort>${gyre.effort}</gyre.effort>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
       </plugins>
@@ -655,6 +573,24 @@
             </configuration>
           </execution>
         </executions>
+      </plugin>
+      <!-- The published poms have no parent, and state the version instead of the property. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.0</version>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
+            </goals>
+          </execution>
+        </executions>
+        <configuration>
+          <flattenMode>ossrh</flattenMode>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

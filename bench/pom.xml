@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.gyre</groupId>
     <artifactId>gyre</artifactId>
-    <version>0.2.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>gyre-bench</artifactId>
@@ -148,6 +148,10 @@
           <artifactId>rocksdbjni</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-test-support</artifactId>
     </dependency>
   </dependencies>
 

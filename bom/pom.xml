@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.gyre</groupId>
     <artifactId>gyre</artifactId>
-    <version>0.2.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>gyre-bom</artifactId>
@@ -88,27 +88,22 @@
     </dependencies>
   </dependencyManagement>
 
-  <profiles>
-    <profile>
-      <id>install</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>flatten-maven-plugin</artifactId>
-            <configuration>
-              <!-- Publish only Gyre's modules, not the third-party versions that the parent manages. -->
-              <flattenMode>bom</flattenMode>
-              <updatePomFile>true</updatePomFile>
-              <pomElements>
-                <dependencyManagement>interpolate</dependencyManagement>
-                <dependencies>remove</dependencies>
-                <properties>remove</properties>
-              </pomElements>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <configuration>
+          <!-- Publish only Gyre's modules, not the third-party versions that the parent manages. -->
+          <flattenMode>bom</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <pomElements>
+            <dependencyManagement>interpolate</dependencyManagement>
+            <dependencies>remove</dependencies>
+            <properties>remove</properties>
+          </pomElements>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

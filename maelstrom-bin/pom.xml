@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.gyre</groupId>
     <artifactId>gyre</artifactId>
-    <version>0.2.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>gyre-maelstrom</artifactId>
@@ -64,6 +64,10 @@
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-test-support</artifactId>
     </dependency>
   </dependencies>
 

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.gyre</groupId>
     <artifactId>gyre</artifactId>
-    <version>0.2.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>gyre-replica</artifactId>
@@ -40,6 +40,10 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-test-support</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.gyre</groupId>
     <artifactId>gyre</artifactId>
-    <version>0.2.0</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>gyre-stream</artifactId>
@@ -44,6 +44,10 @@
       <artifactId>avro</artifactId>
       <version>${avro.version}</version>
       <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-test-support</artifactId>
     </dependency>
   </dependencies>
 

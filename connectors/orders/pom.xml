@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.gyre</groupId>
     <artifactId>gyre</artifactId>
-    <version>0.2.0</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
@@ -96,6 +96,10 @@
           <artifactId>jaxb-runtime</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-test-support</artifactId>
     </dependency>
   </dependencies>
 

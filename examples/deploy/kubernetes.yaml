@@ -155,7 +155,7 @@ spec:
               app: kv
       containers:
         - name: kv
-          image: localhost/kv:0.2.0
+          image: localhost/kv:0.3.0
           imagePullPolicy: IfNotPresent
           env:
             - name: GYRE_NODE

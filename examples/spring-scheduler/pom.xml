@@ -16,7 +16,7 @@
 
   <properties>
     <java.version>21</java.version>
-    <gyre.version>0.2.0</gyre.version>
+    <gyre.version>0.3.0</gyre.version>
     <!-- Gyre needs later versions of Jackson and Netty than Spring Boot 3.5 would select. -->
     <jackson-bom.version>2.22.3</jackson-bom.version>
     <netty.version>4.2.21.Final</netty.version>

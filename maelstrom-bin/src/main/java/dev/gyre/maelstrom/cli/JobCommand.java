@@ -44,7 +44,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
                 + " savepoint. To start an example job, run: rescaling --http 8080",
         sortOptions = false,
         mixinStandardHelpOptions = true,
-        version = "Gyre 0.2.0",
+        version = "Gyre 0.3.0",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",

@@ -1,0 +1,43 @@
+package dev.gyre.testsupport;
+
+/**
+ * The amount of work that tests do, which is set with {@code -Dgyre.effort}.
+ *
+ * <p>A test names two sizes for its work, such as a number of seeds or of megabytes: a quick one for {@code mvn verify},
+ * and a full one for the {@code soak} profile. The effort multiplies the quick size, up to the full one. It is 1 by
+ * default, and {@code full} selects the full size of every test.
+ */
+public final class Effort {
+    static final String PROPERTY = "gyre.effort";
+    private static final String FULL = "full";
+
+    private Effort() {}
+
+    /** Returns {@code quick} times the effort, but at most {@code full}. */
+    public static int scale(int quick, int full) {
+        return scale(quick, full, setting());
+    }
+
+    /** Returns whether every test runs at its full size. */
+    public static boolean isFull() {
+        return setting().equals(FULL);
+    }
+
+    static int scale(int quick, int full, String effort) {
+        if (quick < 1 || full < quick) {
+            throw new IllegalArgumentException("sizes must satisfy 1 <= quick <= full, but are " + quick + " and " + full);
+        }
+        if (effort.equals(FULL)) {
+            return full;
+        }
+        if (!effort.matches("[1-9]\\d{0,8}")) {
+            throw new IllegalArgumentException(
+                    "-D" + PROPERTY + " is \"" + effort + "\"; set it to a positive whole number or to " + FULL);
+        }
+        return (int) Math.min(full, quick * Long.parseLong(effort));
+    }
+
+    static String setting() {
+        return System.getProperty(PROPERTY, "1");
+    }
+}

@@ -1,0 +1,65 @@
+package dev.gyre.testsupport;
+
+import java.io.File;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assumptions;
+
+/** An external program that some tests start. A test declares it with {@link Needs}. */
+public enum Program {
+    GIT("git", "apt-get install git"),
+    IP("ip", "apt-get install iproute2"),
+    LOGROTATE("logrotate", "apt-get install logrotate"),
+    MARIADB("mariadbd", "apt-get install mariadb-server-core"),
+    MINIO("minio", "micromamba install -c conda-forge minio-server"),
+    OPENSSL("openssl", "apt-get install openssl"),
+    PGBOUNCER("pgbouncer", "apt-get install pgbouncer"),
+    POSTGRES("initdb", "apt-get install postgresql"),
+    PROMTOOL("promtool", "apt-get install prometheus");
+
+    /** Debian installs each version of PostgreSQL below this folder, and does not put its server on the PATH. */
+    private static final File POSTGRES_VERSIONS = new File("/usr/lib/postgresql");
+
+    private final String executable;
+    private final String installation;
+
+    Program(String executable, String installation) {
+        this.executable = executable;
+        this.installation = installation;
+    }
+
+    /** Returns the program's file, if it is on the PATH or in one of the system's folders for servers. */
+    public Optional<Path> find() {
+        var onPath = Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .filter(folder -> !folder.isEmpty())
+                .map(Path::of);
+        return Stream.concat(onPath, serverFolders())
+                .map(folder -> folder.resolve(executable))
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst();
+    }
+
+    /**
+     * Returns the program's file, and skips the running test if it is not installed. This serves tests that need the
+     * program for only some of their arguments, which {@link Needs} cannot express.
+     */
+    public Path path() {
+        return find().orElseGet(() -> Assumptions.abort(advice()));
+    }
+
+    String advice() {
+        return executable + " is not installed. Install it with: " + installation;
+    }
+
+    private static Stream<Path> serverFolders() {
+        var postgres = Stream.ofNullable(POSTGRES_VERSIONS.listFiles())
+                .flatMap(Arrays::stream)
+                .sorted(Comparator.reverseOrder())
+                .map(version -> version.toPath().resolve("bin"));
+        return Stream.concat(Stream.of(Path.of("/usr/sbin")), postgres);
+    }
+}

@@ -1,0 +1,11 @@
+/**
+ * Support for Gyre's own tests, which is not published.
+ *
+ * <p>{@link dev.gyre.testsupport.Effort} and {@link dev.gyre.testsupport.Seeds} decide how much work a test does. The
+ * tags {@link dev.gyre.testsupport.Slow} and {@link dev.gyre.testsupport.Soak} decide which builds run it, and {@link
+ * dev.gyre.testsupport.Needs} names the external programs that it starts.
+ */
+@NullMarked
+package dev.gyre.testsupport;
+
+import org.jspecify.annotations.NullMarked;
