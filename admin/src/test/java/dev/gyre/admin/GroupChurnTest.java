@@ -15,6 +15,7 @@ import dev.gyre.raft.RaftService;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;
+import dev.gyre.testsupport.Effort;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Groups that are created, used and deleted on real nodes leave nothing behind. */
 class GroupChurnTest {
-    private static final int GROUPS = Integer.getInteger("raft.churn.groups", 100);
+    private static final int GROUPS = Effort.scale(100, 10_000);
     private static final int AT_A_TIME = 50;
     private static final List<String> NODES = List.of("n0", "n1", "n2");
 

@@ -18,6 +18,8 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.http.JobServer;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -97,12 +99,14 @@ class MonitoringFilesTest {
     }
 
     @Test
+    @Needs(Program.PROMTOOL)
     void alertsAreValidAndFireWhenTheyShould() throws Exception {
         promtool("", "check", "rules", "--lint-fatal", ALERTS.toString());
         promtool("", "test", "rules", Project.file("monitoring/alerts-test.yml").toString());
     }
 
     @Test
+    @Needs(Program.PROMTOOL)
     void queriesOfTheDashboardAreValid(@TempDir Path folder) throws Exception {
         var mapper = new ObjectMapper();
         var file = mapper.createObjectNode();
@@ -118,6 +122,7 @@ class MonitoringFilesTest {
     }
 
     @Test
+    @Needs(Program.PROMTOOL)
     void nodeOfAClusterExportsEveryMeterThatIsNamed(@TempDir Path data) throws Exception {
         var settings = NetSettings.of("n0").httpAt("127.0.0.1:0").dataIn(data);
         try (var node = NetNode.<Nothing, Void>start(settings, Nothing.class, context -> {
@@ -134,6 +139,7 @@ class MonitoringFilesTest {
     }
 
     @Test
+    @Needs(Program.PROMTOOL)
     void jobServerExportsEveryMeterOfAJobThatIsNamed() throws Exception {
         try (var running = LocalJob.start(job(), LocalJob.Settings.workers(1).snapshotEvery(SNAPSHOT_INTERVAL));
                 var server = JobServer.start(running, 0)) {
@@ -175,14 +181,9 @@ class MonitoringFilesTest {
     }
 
     private static void promtool(String input, String... arguments) throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of("promtool"));
+        var command = new ArrayList<>(List.of(Program.PROMTOOL.path().toString()));
         command.addAll(List.of(arguments));
-        Process process;
-        try {
-            process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        } catch (IOException e) {
-            throw new AssertionError("this test needs promtool on the PATH: install the package prometheus", e);
-        }
+        var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (var in = process.getOutputStream()) {
             in.write(input.getBytes(UTF_8));
         }

@@ -2,20 +2,17 @@ package dev.gyre.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.SimulationFailure;
+import dev.gyre.testsupport.Seeds;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs an {@link OfficeRun} for many seeds, which {@code replica.seed} and {@code replica.seeds} choose. In each, a
+ * Runs an {@link OfficeRun} for many seeds. In each, a
  * retried command applies once, a watch has no gaps, fencing tokens only rise, and the lease never has two holders.
  */
 class ReplicaSweepTest {
-    private static final long FIRST_SEED = Long.getLong("replica.seed", 1);
-    private static final int SEEDS = Integer.getInteger("replica.seeds", 300);
+    private static final Seeds SEEDS = Seeds.of(20, 10_000);
 
     /** Fewer seeds need not reach every situation. */
     private static final int REPRESENTATIVE_SEEDS = 100;
@@ -24,17 +21,10 @@ class ReplicaSweepTest {
 
     @Test
     void guaranteesHoldUnderAllFaultsAndChangesOfMembership() {
-        var failures = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
-                .parallel()
-                .mapToObj(this::failure)
-                .flatMap(Optional::stream)
-                .toList();
+        SEEDS.forEachInParallel(
+                seed -> new OfficeRun(seed).run().forEach(situation -> exercised.merge(situation, 1, Integer::sum)));
 
-        assertThat(failures.size())
-                .withFailMessage(
-                        () -> failures.size() + " of " + SEEDS + " seeds fail:\n" + String.join("\n", failures))
-                .isZero();
-        if (SEEDS >= REPRESENTATIVE_SEEDS) {
+        if (SEEDS.count() >= REPRESENTATIVE_SEEDS) {
             assertThat(exercised)
                     .containsOnlyKeys(
                             "a client gives up",
@@ -43,19 +33,7 @@ class ReplicaSweepTest {
                             "the lease changes hands",
                             "a checkpoint is restored")
                     .allSatisfy((situation, count) ->
-                            assertThat(count).as(situation).isGreaterThan(SEEDS / 20));
-        }
-    }
-
-    private Optional<String> failure(long seed) {
-        try {
-            new OfficeRun(seed).run().forEach(situation -> exercised.merge(situation, 1, Integer::sum));
-            return Optional.empty();
-        } catch (SimulationFailure failure) {
-            if (SEEDS == 1) {
-                throw failure;
-            }
-            return Optional.of("-Dreplica.seed=" + seed + " -Dreplica.seeds=1 replays: " + failure.getCause());
+                            assertThat(count).as(situation).isGreaterThan(SEEDS.count() / 20));
         }
     }
 }

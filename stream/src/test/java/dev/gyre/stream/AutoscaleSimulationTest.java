@@ -6,6 +6,7 @@ import dev.gyre.core.simulation.Fault;
 import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.metrics.Recommendation;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,9 +14,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Runs a job that scales itself in the simulator. {@code -Dautoscale.seeds=50} tries more seeds. */
+/** Runs a job that scales itself in the simulator. */
 class AutoscaleSimulationTest {
-    private static final int SEEDS = Integer.getInteger("autoscale.seeds", 1);
+    private static final Seeds SEEDS = Seeds.of(1, 50);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     private static final AutoscalerSettings SETTINGS = AutoscalerSettings.between(1, 6)
@@ -41,7 +42,7 @@ class AutoscaleSimulationTest {
 
     @Test
     void jobSettlesWithinThreeRescalesWhenItsLoadRisesFourfoldAndWhenItFalls() {
-        assertThat(SeedSweep.firstFailure(1, SEEDS, seed -> {
+        SEEDS.forEachInParallel(seed -> {
                     var cluster = new LoadedCluster(
                             1,
                             Optional.of(SETTINGS),
@@ -61,8 +62,7 @@ class AutoscaleSimulationTest {
                     assertThat(at.get(END).parallelism()).isEqualTo(1);
                     assertThat(at.get(END).recoveries()).isZero();
                     cluster.assertExactOutput();
-                }))
-                .isEmpty();
+                });
     }
 
     private static void assertSettled(JobMetrics start, JobMetrics settled, JobMetrics end) {

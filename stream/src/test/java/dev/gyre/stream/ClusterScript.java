@@ -11,6 +11,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.MembershipAdminMessage;
+import dev.gyre.testsupport.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -80,7 +81,7 @@ final class ClusterScript {
                 .chaos(length.plus(STATUS_LEAD))
                 .settle(Duration.ZERO)
                 .run(
-                        Long.getLong("script.seed", 1),
+                        Seeds.of(1, 1).first(),
                         run -> steps.forEach((at, step) -> {
                             var cluster = new Cluster(run);
                             run.after(at.minus(STATUS_LEAD), cluster::askForStatus);

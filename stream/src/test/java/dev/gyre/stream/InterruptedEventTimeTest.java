@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
-import dev.gyre.stream.operator.Seeds;
+import dev.gyre.testsupport.Seeds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,12 +37,12 @@ class InterruptedEventTimeTest {
 
     @Test
     void strictLatenessDependsOnlyOnThePartitions() {
-        Seeds.each(InterruptedEventTimeTest.class, "eventtime", 4, random -> new Run(random, true).check(folder));
+        Seeds.of(2, 500).forEachRandom(random -> new Run(random, true).check(folder));
     }
 
     @Test
     void interruptionsDoNotChangeWhichRecordsAreLate() {
-        Seeds.each(InterruptedEventTimeTest.class, "eventtime", 2, random -> new Run(random, false).check(folder));
+        Seeds.of(1, 500).forEachRandom(random -> new Run(random, false).check(folder));
     }
 
     private static final class Run {

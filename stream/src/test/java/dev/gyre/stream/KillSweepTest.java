@@ -2,6 +2,8 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,26 +11,24 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** A node of a job is killed between any two messages of a snapshot and of rescales: see {@link KillSweep}. */
+@Slow
 class KillSweepTest {
-    /** The number of messages between kill points; 1 kills after every message. */
-    private static final int STRIDE = Integer.getInteger("job.kills.stride", 150);
+    /** The number of messages between kill points; at full effort, a node is killed after every message. */
+    private static final int STRIDE = Effort.isFull() ? 1 : 150;
 
     private static final Path TABLE = Path.of("target", "job-kills.txt");
 
     @Test
-    void operationsComeToAnEndWhoeverIsKilledBehindWhicheverMessage() throws IOException {
+    void operationsEndWhicheverNodeIsKilledAfterWhicheverMessage() throws IOException {
         var sweep = KillSweep.of(STRIDE);
         Files.createDirectories(TABLE.getParent());
         Files.writeString(TABLE, sweep.toString());
-        System.out.printf("%d nodes killed behind one of %d messages each:%n%s", sweep.kills(), STRIDE, sweep);
-        assertThat(sweep.failures())
-                .as(
-                        "mvn test -pl stream -am -Dtest=KillSweepTest -Dsurefire.failIfNoSpecifiedTests=false -Djob.kills.stride=1")
-                .isEmpty();
+        System.out.printf("%d nodes killed, one after every %d messages:%n%s", sweep.kills(), STRIDE, sweep);
+        assertThat(sweep.failures()).isEmpty();
         var outcomes = new TreeSet<KillOutcome>();
         sweep.table().values().forEach(row -> outcomes.addAll(row.keySet()));
         assertThat(outcomes)
-                .as("what a kill can lead to")
+                .as("the outcomes of kills")
                 .contains(
                         KillOutcome.SAME_LEADER,
                         KillOutcome.ROLLED_FORWARD,

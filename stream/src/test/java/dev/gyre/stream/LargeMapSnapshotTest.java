@@ -64,7 +64,7 @@ class LargeMapSnapshotTest {
                         .keyBy("one", command -> "one")
                         .process("counts", new Counts())
                         .sink("answers", context -> (answer, time) -> answers.add(answer)));
-        int updates = Integer.getInteger("largemap.updates", 200);
+        int updates = 200;
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).snapshotEvery(Duration.ofHours(1)))) {
             send(FILL);
             assertThat(snapshotBytes(running)).isGreaterThan(5 * ENTRIES);

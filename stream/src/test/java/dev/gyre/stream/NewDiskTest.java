@@ -16,6 +16,7 @@ import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.RaftGroups;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -26,8 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that a cluster job's totals stay exact while its nodes lose their disks in turn and are replaced. */
 class NewDiskTest {
-    private static final long FIRST = Long.getLong("disks.seed", 1);
-    private static final int SEEDS = Integer.getInteger("disks.seeds", 2);
+    private static final Seeds SEEDS = Seeds.of(1, 6);
     private static final Duration AWAY = Duration.ofMillis(300);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -125,21 +125,21 @@ class NewDiskTest {
 
     @Test
     void jobRunsOnWithExactTotalsWhileOneDiskAfterTheOtherIsLost() {
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+        SEEDS.forEach(seed -> {
             play(seed);
             assertThat(answers)
                     .as("seed %d", seed)
                     .hasSize(2)
                     .allMatch(answer -> answer.contains("Changed"), "done")
                     .anyMatch(answer -> answer.contains("nodes=[n0, n1, n2, n4, n5]"));
-        }
+        });
     }
 
     @Test
     void disksAreReplacedOnABadNetworkToo() {
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+        SEEDS.forEach(seed -> {
             play(seed, FaultKind.LOSS, FaultKind.DUPLICATION, FaultKind.SLOW_LINK, FaultKind.PAUSE);
-        }
+        });
     }
 
     @Test

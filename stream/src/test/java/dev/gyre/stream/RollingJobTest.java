@@ -26,6 +26,7 @@ import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.testsupport.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -214,16 +215,12 @@ class RollingJobTest {
 
     @Test
     void consumerGetsEachRecordOnceThroughKillsAndRescales() {
-        int first = Integer.getInteger("files.seed", 0);
-        for (int seed = first; seed < first + Integer.getInteger("files.seeds", 2); seed++) {
-            assertThat(consumeThroughFaults(folder.resolve("seed " + seed), seed))
-                    .as("-Dfiles.seed=%d -Dfiles.seeds=1", seed)
-                    .isEqualTo(range(PACED.count()));
-        }
+        Seeds.of(2, 500).forEach(seed -> assertThat(consumeThroughFaults(folder.resolve("seed " + seed), seed))
+                .isEqualTo(range(PACED.count())));
     }
 
     /** Returns the sorted numbers of a consumer that removes each file, while nodes are killed, paused and cut off. */
-    private static List<Long> consumeThroughFaults(Path folder, int seed) {
+    private static List<Long> consumeThroughFaults(Path folder, long seed) {
         var job = copying(
                 PACED, UnsyncedFiles.<Long>lines(folder).rollAtBytes(400).rollAfter(Duration.ofSeconds(3)));
         var settings = ClusterJob.Settings.workers(3).snapshotEvery(Duration.ofMillis(200));

@@ -13,6 +13,7 @@ import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.testsupport.Effort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests when the first snapshot after a restart, or after an aborted snapshot, refers to earlier ones, and that the job can
- * resume from it. {@code -Drestarts.runs=N} sets the length of the series of restarts.
+ * resume from it.
  */
 @Timeout(120)
 class SnapshotAfterRestartTest {
@@ -174,7 +175,7 @@ class SnapshotAfterRestartTest {
     @Test
     void manyRestartsKeepTheFilesThatAreNeededAndNoOthers() throws Exception {
         run(plain, 1);
-        for (int run = 0; run < Integer.getInteger("restarts.runs", 16); run++) {
+        for (int run = 0; run < Effort.scale(16, 64); run++) {
             assertThat(run(plain, 1)).as("run %d", run).isLessThan(LITTLE);
             assertThat(files(snapshots())).as("run %d", run).hasSizeLessThanOrEqualTo(12);
         }

@@ -16,10 +16,10 @@ public enum Program {
     LOGROTATE("logrotate", "apt-get install logrotate"),
     MARIADB("mariadbd", "apt-get install mariadb-server-core"),
     MINIO("minio", "micromamba install -c conda-forge minio-server"),
-    OPENSSL("openssl", "apt-get install openssl"),
     PGBOUNCER("pgbouncer", "apt-get install pgbouncer"),
     POSTGRES("initdb", "apt-get install postgresql"),
-    PROMTOOL("promtool", "apt-get install prometheus");
+    PROMTOOL("promtool", "apt-get install prometheus"),
+    STRACE("strace", "apt-get install strace");
 
     /** Debian installs each version of PostgreSQL below this folder, and does not put its server on the PATH. */
     private static final File POSTGRES_VERSIONS = new File("/usr/lib/postgresql");
@@ -43,12 +43,19 @@ public enum Program {
                 .findFirst();
     }
 
-    /**
-     * Returns the program's file, and skips the running test if it is not installed. This serves tests that need the
-     * program for only some of their arguments, which {@link Needs} cannot express.
-     */
+    /** Returns the program's file, or skips the running test if it is not installed. */
     public Path path() {
         return find().orElseGet(() -> Assumptions.abort(advice()));
+    }
+
+    /**
+     * Skips the running test if the program is not installed. This serves tests that need it for only some of their
+     * arguments, which {@link Needs} cannot express.
+     */
+    public void assumeInstalled() {
+        if (find().isEmpty()) {
+            Assumptions.abort(advice());
+        }
     }
 
     String advice() {

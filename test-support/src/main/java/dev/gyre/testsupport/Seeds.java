@@ -2,7 +2,12 @@ package dev.gyre.testsupport;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -90,19 +95,57 @@ public final class Seeds {
                 LongStream.range(first, first + count).filter(seed -> !pinned.contains(seed)));
     }
 
+    /** Returns the seeds of {@link #stream} as a list. */
+    public List<Long> list() {
+        return stream().boxed().toList();
+    }
+
     /**
      * Runs a test for each seed, and stops at the first that fails.
      *
      * @throws AssertionError if a seed fails; the message has the command that replays it
      */
     public void forEach(Run run) {
-        stream().forEach(seed -> {
-            try {
-                run.with(seed);
-            } catch (Exception | AssertionError failure) {
-                throw failure(seed, failure);
+        forEach(run, 1);
+    }
+
+    /** Runs a test as {@link #forEach} does, with a random number generator for each seed. */
+    public void forEachRandom(Consumer<Random> run) {
+        forEach(seed -> run.accept(new Random(seed)));
+    }
+
+    /**
+     * Runs a test for each seed, on all processors. Each run stays on one thread. If several seeds fail, the one that
+     * {@link #forEach} would have stopped at is reported.
+     *
+     * @throws AssertionError if a seed fails; the message has the command that replays it
+     */
+    public void forEachInParallel(Run run) {
+        forEach(run, Runtime.getRuntime().availableProcessors());
+    }
+
+    private void forEach(Run run, int threads) {
+        var seeds = stream().toArray();
+        var next = new AtomicInteger();
+        var failures = new ConcurrentSkipListMap<Integer, Throwable>();
+        // Seeds are handed out in order, so all that precede a failed one have been started, and run to their end.
+        IntStream.range(0, threads).parallel().forEach(thread -> {
+            while (failures.isEmpty()) {
+                int index = next.getAndIncrement();
+                if (index >= seeds.length) {
+                    return;
+                }
+                try {
+                    run.with(seeds[index]);
+                } catch (Exception | AssertionError failure) {
+                    failures.put(index, failure);
+                }
             }
         });
+        var earliest = failures.firstEntry();
+        if (earliest != null) {
+            throw failure(seeds[earliest.getKey()], earliest.getValue());
+        }
     }
 
     /**

@@ -12,6 +12,8 @@ import dev.gyre.stream.api.Change;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.FileSink;
 import dev.gyre.stream.io.OutputFormat;
+import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Seeds;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,12 +33,12 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Compares each query of Nexmark with the same query in SQLite. The jobs write their results to files exactly once, and
- * the changes of an updating result are applied to give its final table. {@code -Dnexmark.seed} and
- * {@code -Dnexmark.events} select another input.
+ * the changes of an updating result are applied to give its final table. {@code -Dgyre.seed} selects another
+ * input.
  */
 class NexmarkTest {
-    private static final long SEED = Long.getLong("nexmark.seed", 1);
-    private static final long EVENTS = Long.getLong("nexmark.events", 6_000);
+    private static final long SEED = Seeds.of(1, 1).first();
+    private static final long EVENTS = Effort.isFull() ? 30_000 : 6_000;
 
     /** A minute of events, by default. */
     private static final Generator DENSE = new Generator(SEED, EVENTS, 100);

@@ -16,6 +16,7 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
+import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +26,6 @@ import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -151,7 +151,7 @@ class FlinkSavepointsTest {
 
     /** Buffered records, timers, maps and rows carry over, from three workers to two subtasks. */
     @Test
-    @EnabledIfSystemProperty(named = "flink.slow", matches = "true")
+    @Soak
     void tablesAndProcessFunctionsResumeOnFlink() throws Exception {
         var gate = "tables that move";
         var out = folder.resolve("moved").toString();

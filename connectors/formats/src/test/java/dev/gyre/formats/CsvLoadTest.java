@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.gyre.jdbc.testing.PostgresServer;
-import java.io.FileNotFoundException;
+import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,18 +21,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.opentest4j.TestAbortedException;
 
 /**
- * Loads a CSV file into PostgreSQL with a small heap, while the process is killed. The system property {@code
- * csv.load.megabytes} sets the size of the file. The run needs four times as much disk space.
+ * Loads a CSV file into PostgreSQL with a small heap, while the process is killed. The system property The effort
+ * sets the size of the file. The run needs four times as much disk space.
  *
  * <p>Each process that is to be killed has a <i>gate</i>: a row whose insertion waits for a lock that the test holds. The
  * job therefore cannot end before the kill, however fast or slow the machine is. A gate follows a refused row, at which
  * the sink ends a transaction, so the next process has to continue a batch that is partly written.
  */
+@Needs(Program.POSTGRES)
 class CsvLoadTest {
-    private static final long MEGABYTES = Long.getLong("csv.load.megabytes", 4);
+    private static final long MEGABYTES = Effort.scale(4, 2048);
     private static final long BYTES = MEGABYTES << 20;
     private static final boolean IS_LARGE = MEGABYTES >= 100;
     private static final int KILLS = IS_LARGE ? 6 : 1;
@@ -54,7 +56,7 @@ class CsvLoadTest {
 
     @Test
     void eachRowReachesExactlyOneTableExactlyOnceThroughKills(@TempDir Path folder) throws Exception {
-        try (var server = startServer();
+        try (var server = PostgresServer.start();
                 var database = DriverManager.getConnection(server.url())) {
             var expected = generate(folder.resolve("orders.csv"));
             // Without a unique key, so that a duplicate would be stored and seen.
@@ -100,17 +102,6 @@ class CsvLoadTest {
             System.out.printf(
                     "%d MB: %d rows loaded, %d malformed, %d refused, %d kills%n",
                     MEGABYTES, expected.rows, expected.badOrigins.size(), expected.refusedIds.size(), KILLS);
-        }
-    }
-
-    private static PostgresServer startServer() throws IOException {
-        try {
-            return PostgresServer.start();
-        } catch (FileNotFoundException e) {
-            if (Boolean.parseBoolean(System.getenv("CI"))) {
-                throw e;
-            }
-            throw new TestAbortedException("PostgreSQL is not installed", e);
         }
     }
 

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import dev.gyre.testsupport.Effort;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -115,7 +116,7 @@ class FlatJsonTest {
         var reader = new FlatJsonReader<>(ROW);
         var jackson = StrictJson.MAPPER.readerFor(Row.class).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
         var random = new Random(1);
-        int lines = Integer.getInteger("gyre.lines", 30_000);
+        int lines = Effort.scale(30_000, 2_000_000);
         int read = 0;
         for (int i = 0; i < lines; i++) {
             var line = line(random);

@@ -12,6 +12,7 @@ import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.Soak;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,7 +22,6 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Tests a source that follows a table of PostgreSQL while the table changes. */
 @Timeout(60)
@@ -234,7 +234,7 @@ class FollowingTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "jdbc.slow", matches = "true")
+    @Soak
     void queryThatIsNotAnsweredMakesThePartitionUnreachable() throws SQLException {
         tables.run("CREATE TABLE t AS SELECT 1 AS n");
         try (var partition = new OpenPartition<>(source("n"));

@@ -8,6 +8,8 @@ import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.time.Instant;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs the examples of the Javadoc against PostgreSQL. */
 @Timeout(120)
+@Needs(Program.POSTGRES)
 class JdbcExamplesTest {
     private static final String ORDERS = "CREATE TABLE orders (id serial PRIMARY KEY, customer text)";
 

@@ -2,10 +2,8 @@ package dev.gyre.jdbc;
 
 import static org.awaitility.Awaitility.await;
 
-import java.io.File;
-import java.io.FileNotFoundException;
+import dev.gyre.testsupport.Program;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -15,10 +13,8 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
-import org.opentest4j.TestAbortedException;
 
 /** A PgBouncer or a MariaDB on a free loopback port. Each starts on first use, and lives as long as the JVM. */
 final class ScratchServer {
@@ -38,31 +34,19 @@ final class ScratchServer {
     @SuppressWarnings("UnusedVariable") // the guard's input stays open while the process is reachable
     private @Nullable Process guard;
 
-    private ScratchServer(String name, String debianPackage) throws IOException {
-        program = Stream.of((System.getenv("PATH") + File.pathSeparator + "/usr/sbin").split(File.pathSeparator, 0))
-                .map(bin -> Path.of(bin, name))
-                .filter(Files::isExecutable)
-                .findFirst()
-                .orElseThrow(() -> notInstalled(
-                        new FileNotFoundException(name + " is not installed: apt-get install " + debianPackage)));
-        folder = Files.createTempDirectory("gyre-" + name);
+    private ScratchServer(Program server) throws IOException {
+        program = server.path();
+        folder = Files.createTempDirectory("gyre-" + program.getFileName());
         try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-    }
-
-    /** Returns the exception that skips a test on a developer's machine, and fails it in CI. */
-    static RuntimeException notInstalled(FileNotFoundException e) {
-        return "true".equals(System.getenv("CI"))
-                ? new UncheckedIOException(e)
-                : new TestAbortedException(e.getMessage(), e);
     }
 
     /** Returns a PgBouncer in transaction mode, in front of {@link Tables#server}. */
     static synchronized ScratchServer pgBouncer() throws IOException {
         if (pgBouncer == null) {
             var postgresPort = Tables.server().url().replaceAll(".*:(\\d+)/.*", "$1");
-            var server = new ScratchServer("pgbouncer", "pgbouncer");
+            var server = new ScratchServer(Program.PGBOUNCER);
             // Clients take turns on two sessions, so that any reliance on a session shows.
             var settings =
                     Files.writeString(server.folder.resolve("pgbouncer.ini"), """
@@ -90,7 +74,7 @@ final class ScratchServer {
     /** Returns a MariaDB without system tables, which admits every user. */
     static synchronized ScratchServer mariaDb() throws IOException {
         if (mariaDb == null) {
-            var server = new ScratchServer("mariadbd", "mariadb-server-core");
+            var server = new ScratchServer(Program.MARIADB);
             var arguments = new ArrayList<>(List.of(
                     "--no-defaults",
                     "--datadir=" + Files.createDirectory(server.folder.resolve("data")),

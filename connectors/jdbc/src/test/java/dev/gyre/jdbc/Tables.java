@@ -1,7 +1,7 @@
 package dev.gyre.jdbc;
 
 import dev.gyre.jdbc.testing.PostgresServer;
-import java.io.FileNotFoundException;
+import dev.gyre.testsupport.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.opentest4j.TestAbortedException;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Direct access to a test's database. Each test has its own database on a shared server. */
@@ -19,18 +18,13 @@ record Tables(String name, DataSource database) {
 
     private static @Nullable PostgresServer shared;
 
-    /**
-     * Returns the shared server.
-     *
-     * @throws TestAbortedException if PostgreSQL is not installed, which is acceptable only on a developer's machine
-     */
+    /** Returns the shared server, or skips the test if PostgreSQL is not installed. */
     static synchronized PostgresServer server() {
+        Program.POSTGRES.assumeInstalled();
         try {
             var there = shared == null ? PostgresServer.start() : shared;
             shared = there;
             return there;
-        } catch (FileNotFoundException e) {
-            throw ScratchServer.notInstalled(e);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

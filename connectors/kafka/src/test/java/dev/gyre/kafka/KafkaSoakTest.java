@@ -8,6 +8,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobControl;
+import dev.gyre.testsupport.Soak;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +40,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * offsets expire after a minute and transactional ids after twenty seconds. It takes up to ten minutes.
  */
 @Timeout(900)
-@EnabledIfSystemProperty(named = "kafka.soak", matches = "true")
+@Soak
 class KafkaSoakTest {
     private static final Duration INTERVAL = Duration.ofMillis(300);
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.jdbc.testing.PostgresServer;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.testsupport.Program;
 import java.io.ByteArrayOutputStream;
-import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +20,6 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.opentest4j.TestAbortedException;
 
 /** Tests the application end to end, with a small number of orders. */
 @Timeout(240)
@@ -31,14 +30,8 @@ class OrdersTest {
     private static final Instant OPENED = Instant.parse("2026-06-01T08:00:00Z");
 
     static PostgresServer database() throws IOException {
-        try {
-            return PostgresServer.start();
-        } catch (FileNotFoundException e) {
-            if ("true".equals(System.getenv("CI"))) {
-                throw e;
-            }
-            throw new TestAbortedException(e.getMessage(), e);
-        }
+        Program.POSTGRES.assumeInstalled();
+        return PostgresServer.start();
     }
 
     private static Sales parsed(String line) {

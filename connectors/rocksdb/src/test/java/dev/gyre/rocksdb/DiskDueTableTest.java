@@ -23,6 +23,7 @@ import dev.gyre.stream.window.Aggregates;
 import dev.gyre.stream.window.EventTimeOperator.Settings;
 import dev.gyre.stream.window.IntervalBounds;
 import dev.gyre.stream.window.TtlFunction;
+import dev.gyre.testsupport.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +32,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -43,10 +43,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Compares timers, sessions, interval joins and sliding windows on disk with an undisturbed run on the heap, through
- * snapshots, kills, moves, re-keying and switches of storage. {@code -Drocksdb.seeds=N} runs more seeds.
+ * snapshots, kills, moves, re-keying and switches of storage.
  */
 class DiskDueTableTest {
-    private static final int SEEDS = Integer.getInteger("rocksdb.seeds", 12);
+    private static final Seeds SEEDS = Seeds.of(4, 400);
     private static final int STEPS = 600;
 
     /** From no cache at all to one that holds everything. */
@@ -200,16 +200,6 @@ class DiskDueTableTest {
         return number % 3 == 0 ? number : number % 3 == 1 ? new Name("key " + number) : List.of(number);
     }
 
-    private static void forEachSeed(LongConsumer run) {
-        for (long seed = 0; seed < SEEDS; seed++) {
-            try {
-                run.accept(seed);
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("seed " + seed + " failed", e);
-            }
-        }
-    }
-
     private static List<Emitted> byKey(List<Emitted> output) {
         return output.stream().sorted(Comparator.comparing(Emitted::key)).toList();
     }
@@ -217,7 +207,7 @@ class DiskDueTableTest {
     @ParameterizedTest
     @EnumSource
     void outputItsOrderAndTheNumberOfEntriesAreThoseOfTheHeap(Kind kind) {
-        forEachSeed(seed -> {
+        SEEDS.forEach(seed -> {
             var heap = new DrivenOperator(kind.factory, 2, HeapBackend.INSTANCE, TYPES).open();
             var disk = new DrivenOperator(kind.factory, 2, disk(CACHE_BYTES[(int) (seed % CACHE_BYTES.length)]), TYPES)
                     .open();
@@ -236,7 +226,7 @@ class DiskDueTableTest {
     @EnumSource
     void outputIsExactThroughKillsMovesAndSwitchesOfStorage(Kind kind) {
         var changesFromDisk = new AtomicInteger();
-        forEachSeed(seed -> {
+        SEEDS.forEach(seed -> {
             var run = new DisturbedRun(kind, new Random(seed * 7919));
             run.finish();
             changesFromDisk.addAndGet(run.changesFromDisk);

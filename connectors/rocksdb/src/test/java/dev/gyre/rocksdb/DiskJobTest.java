@@ -23,6 +23,7 @@ import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.query.Query;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.testing.JobKit;
+import dev.gyre.testsupport.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,14 +33,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs a job with every kind of keyed operator on disk, with a tiny cache. {@code -Drocksdb.jobs=N} runs more seeds. */
+/** Runs a job with every kind of keyed operator on disk, with a tiny cache. */
 class DiskJobTest {
-    private static final int SEEDS = Integer.getInteger("rocksdb.jobs", 2);
+    private static final Seeds SEEDS = Seeds.of(1, 30);
     private static final long RECORDS = 600;
     private static final Duration WINDOW = Duration.ofMillis(200);
 
@@ -146,7 +146,7 @@ class DiskJobTest {
     @Test
     void clusterOnDiskIsExactUnderFaultsAndRescales() throws InterruptedException {
         var simulation = Simulation.<Void, Void>of(Void.class, node -> (event, network) -> {})
-                .seeds(LongStream.rangeClosed(1, SEEDS).boxed().toList());
+                .seeds(SEEDS.list());
         // A simulated crash leaves its store open for a while, so these directories must outlast the test.
         var storage = disk().in(Path.of("target", "simulated-state"));
 

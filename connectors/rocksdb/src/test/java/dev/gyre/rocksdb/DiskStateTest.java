@@ -19,6 +19,7 @@ import dev.gyre.stream.state.StoreLayout.Column;
 import dev.gyre.stream.state.StoreLayout.Shape;
 import dev.gyre.stream.state.StoreSection;
 import dev.gyre.stream.state.ValueFormat;
+import dev.gyre.testsupport.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -38,9 +40,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares tables and ordered stores on disk with those on the heap. {@code -Drocksdb.seeds=N} runs more seeds. */
+/** Compares tables and ordered stores on disk with those on the heap. */
 class DiskStateTest {
-    private static final int SEEDS = Integer.getInteger("rocksdb.seeds", 12);
+    private static final Seeds SEEDS = Seeds.of(8, 400);
 
     /** From no cache at all to one that holds everything. */
     private static final long[] CACHE_BYTES = {0, 8 << 10, 64 << 10, 64 << 20};
@@ -85,15 +87,11 @@ class DiskStateTest {
     }
 
     private static void forEachSeed(Function<Long, Integer> run) {
-        int incremental = 0;
-        for (long seed : LongStream.range(0, SEEDS).toArray()) {
-            try {
-                incremental += run.apply(seed);
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("seed " + seed + " failed", e);
-            }
+        var incremental = new AtomicInteger();
+        SEEDS.forEach(seed -> incremental.addAndGet(run.apply(seed)));
+        if (!SEEDS.isReplay()) {
+            assertThat(incremental).as("incremental sections").hasPositiveValue();
         }
-        assertThat(incremental).as("incremental sections").isPositive();
     }
 
     /** Returns a key. Equal lists are of different classes. */

@@ -6,6 +6,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.net.NetClient;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobControl.JobStatusOk;
+import dev.gyre.testsupport.Effort;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
@@ -26,12 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs {@link LargeStateJob} on two processes with more state than heap, through a kill and a rescale. At first one process
- * has all of the state. The properties {@code rocksdb.megabytes} and {@code rocksdb.heap} set the sizes, as in
- * {@code -Drocksdb.megabytes=5000 -Drocksdb.heap=512m}.
+ * has all of the state. At full effort, that is 5 GB under a heap of 512 MB.
  */
 class LargeStateTest {
-    private static final long MEGABYTES = Long.getLong("rocksdb.megabytes", 60);
-    private static final String HEAP = System.getProperty("rocksdb.heap", "56m");
+    private static final long MEGABYTES = Effort.isFull() ? 5000 : 60;
+    private static final String HEAP = Effort.isFull() ? "512m" : "56m";
     private static final long KEYS = MEGABYTES * 1_000_000 / LargeStateJob.VALUE_BYTES;
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(120 + MEGABYTES / 2);
 

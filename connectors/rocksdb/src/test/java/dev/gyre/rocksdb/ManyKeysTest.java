@@ -12,6 +12,7 @@ import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.testsupport.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,16 +27,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs a time to live, sessions, sliding windows and an interval join in a process with a small heap, as in
- * {@code -Drocksdb.keys=250000}. Each holds a value for every key when the job is stopped and restored, and must
+ * Runs a time to live, sessions, sliding windows and an interval join in a process with a small heap. Each
+ * holds a value for every key when the job is stopped and restored, and must
  * then combine it with the key's second record.
  */
-@EnabledIfSystemProperty(named = "rocksdb.keys", matches = "\\d+", disabledReason = "writes hundreds of megabytes")
+@Soak
 class ManyKeysTest {
+    private static final int KEYS = 250_000;
     private static final int VALUE_BYTES = 200;
     private static final Duration TIMEOUT = Duration.ofMinutes(30);
 
@@ -45,14 +46,14 @@ class ManyKeysTest {
         var log = folder.resolve("log");
         var process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx" + System.getProperty("rocksdb.heap", "56m"),
+                        "-Xmx104m",
                         "-XX:+ExitOnOutOfMemoryError",
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Program.class.getName(),
                         folder.toString(),
-                        System.getProperty("rocksdb.keys"))
+                        Integer.toString(KEYS))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();

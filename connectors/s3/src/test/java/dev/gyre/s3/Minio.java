@@ -3,6 +3,7 @@ package dev.gyre.s3;
 import static org.awaitility.Awaitility.await;
 
 import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.testsupport.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -68,7 +69,7 @@ final class Minio implements AutoCloseable {
 
     private Process launch() throws IOException {
         var builder = new ProcessBuilder(
-                        "minio",
+                        Program.MINIO.path().toString(),
                         "server",
                         "--quiet",
                         "--address=127.0.0.1:" + port,
@@ -81,12 +82,7 @@ final class Minio implements AutoCloseable {
         builder.environment().put("MINIO_UPDATE", "off");
         builder.environment().put("MINIO_BROWSER", "off");
         builder.environment().put("MINIO_CALLHOME_ENABLE", "off");
-        try {
-            return builder.start();
-        } catch (IOException e) {
-            throw new IOException(
-                    "these tests need the program minio on the PATH: install conda-forge's minio-server", e);
-        }
+        return builder.start();
     }
 
     private void awaitReady() {

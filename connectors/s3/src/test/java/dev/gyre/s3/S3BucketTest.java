@@ -9,6 +9,8 @@ import dev.gyre.stream.snapshot.Background;
 import dev.gyre.stream.snapshot.Bucket;
 import dev.gyre.stream.snapshot.BucketSnapshots;
 import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 
 /** Tests the contract of {@link Bucket}, and the messages of its errors, against a real server. */
+@Needs(Program.MINIO)
 class S3BucketTest {
     private static Minio minio;
 

@@ -20,6 +20,8 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.TextFiles;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,6 +39,7 @@ import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 
 /** Tests jobs whose snapshots are in a real server. The protocol itself is tested in the simulator. */
+@Needs(Program.MINIO)
 class S3JobTest {
     private static final Duration INTERVAL = Duration.ofMillis(100);
     private static final LocalJob.Settings LOCAL = LocalJob.Settings.workers(2).snapshotEvery(INTERVAL);

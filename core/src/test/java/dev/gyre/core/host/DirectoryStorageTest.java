@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.StorageException;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -143,11 +145,12 @@ class DirectoryStorageTest {
 
     /** Syncs are visible only as system calls, so this proves nothing where they cannot be traced. */
     @Test
+    @Needs(Program.STRACE)
     void eachNewFolderIsSyncedInItsParent() throws IOException, InterruptedException {
         var calls = folder.resolve("calls");
         var watched = new ArrayList<>(List.of("strace", "-f", "-y", "-e", "trace=fsync", "-o", calls.toString()));
         watched.addAll(command(Other.class, folder.resolve("data/gyre/n1")));
-        assumeTrue(canWatch());
+        assumeTrue(canTrace(), "strace may not trace processes here. Allow ptrace to run this test");
         assertThat(new ProcessBuilder(watched).inheritIO().start().waitFor()).isZero();
         var synced = Files.readString(calls);
         for (var parent : List.of("data/gyre", "data", "")) {
@@ -155,15 +158,8 @@ class DirectoryStorageTest {
         }
     }
 
-    private static boolean canWatch() throws InterruptedException {
-        try {
-            return new ProcessBuilder("strace", "-o", "/dev/null", "true")
-                            .start()
-                            .waitFor()
-                    == 0;
-        } catch (IOException e) {
-            return false; // it is not installed
-        }
+    private static boolean canTrace() throws IOException, InterruptedException {
+        return new ProcessBuilder("strace", "-o", "/dev/null", "true").start().waitFor() == 0;
     }
 
     @Test

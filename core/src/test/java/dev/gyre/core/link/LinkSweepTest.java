@@ -2,23 +2,16 @@ package dev.gyre.core.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.LongStream;
+import dev.gyre.testsupport.Seeds;
 import org.junit.jupiter.api.Test;
 
-/** Links under all faults of a network: {@code -Dlink.seed=S -Dlink.seeds=1} replays a seed that failed. */
+/** Tests links under all faults of a network; see {@link LinkRun}. */
 class LinkSweepTest {
-    private static final long FIRST = Long.getLong("link.seed", 0);
-    private static final long SEEDS = Long.getLong("link.seeds", 1_500);
-    private static final long PARTS = Math.min(SEEDS, 50);
+    private static final Seeds SEEDS = Seeds.of(500, 10_000);
 
     @Test
-    void c12EveryAcceptedRecordIsDeliveredOnceAndInOrderWhereverConnectionsAreCut() {
-        var failures = LongStream.range(0, PARTS)
-                .parallel()
-                .mapToObj(part ->
-                        LinkSweep.firstFailure(FIRST + SEEDS * part / PARTS, FIRST + SEEDS * (part + 1) / PARTS))
-                .filter(failure -> !failure.isEmpty());
-        assertThat(failures).isEmpty();
+    void everyAcceptedRecordIsDeliveredOnceAndInOrderWhereverConnectionsAreCut() {
+        SEEDS.forEachInParallel(seed -> new LinkRun(seed).run());
     }
 
     @Test

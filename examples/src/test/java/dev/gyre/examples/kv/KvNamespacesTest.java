@@ -3,6 +3,8 @@ package dev.gyre.examples.kv;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three servers and their clients in network namespaces of their own, which have no route to anything else. Needs root. */
 @Timeout(180)
+@Needs(Program.IP)
 class KvNamespacesTest {
     private static final List<String> NODES = List.of("n0", "n1", "n2");
     private static final String PREFIX = "gyre" + ProcessHandle.current().pid() + "-";
@@ -34,8 +37,8 @@ class KvNamespacesTest {
 
     @BeforeEach
     void connect() throws Exception {
-        var probe = new ProcessBuilder("sh", "-c", "ip netns add " + HUB).start();
-        assumeTrue(probe.waitFor() == 0, "network namespaces need root and iproute2");
+        var probe = new ProcessBuilder(Program.IP.path().toString(), "netns", "add", HUB).start();
+        assumeTrue(probe.waitFor() == 0, "network namespaces cannot be created. Run this test as root");
         namespaces.add(HUB);
         ip("-n " + HUB + " link add name lan up type bridge");
         ip("-n " + HUB + " addr add 192.0.2.1/24 dev lan");
@@ -113,7 +116,7 @@ class KvNamespacesTest {
     }
 
     private ProcessBuilder kv(String namespace, String... words) {
-        var command = new ArrayList<>(List.of("ip", "netns", "exec", namespace));
+        var command = new ArrayList<>(List.of(Program.IP.path().toString(), "netns", "exec", namespace));
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(List.of("-XX:TieredStopAtLevel=1", "-Djdk.net.hosts.file=" + folder.resolve("hosts")));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Kv.class.getName()));
@@ -122,7 +125,7 @@ class KvNamespacesTest {
     }
 
     private static void ip(String arguments) throws Exception {
-        output(new ProcessBuilder(("ip " + arguments).split(" ")).redirectErrorStream(true));
+        output(new ProcessBuilder((Program.IP.path() + " " + arguments).split(" ")).redirectErrorStream(true));
     }
 
     private static String output(ProcessBuilder command) throws Exception {

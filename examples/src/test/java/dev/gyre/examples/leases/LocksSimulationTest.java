@@ -17,13 +17,14 @@ import dev.gyre.replica.Machine;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.ReplicaService;
 import dev.gyre.replica.ReplicaSpec;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link Contention} under all faults and changes of membership, for {@code leases.seeds} seeds. */
+/** Runs {@link Contention} under all faults and changes of membership. */
 final class LocksSimulationTest {
-    private static final int SEEDS = Integer.getInteger("leases.seeds", 20);
+    private static final Seeds SEEDS = Seeds.of(20, 500);
 
     private static void sweep(ReplicaSpec<Command, Reply, ?> spec) {
         Simulation.of(ReplicaProtocol.class, ReplicaService.factory(spec))
@@ -32,7 +33,7 @@ final class LocksSimulationTest {
                 .administration(AdminKind.ALL)
                 // A watch loses several seconds at each node that it tries and that has left the group.
                 .settle(Duration.ofMinutes(1))
-                .sweep(1, SEEDS, run -> new Contention(run, spec).start());
+                .sweep(SEEDS.first(), SEEDS.count(), run -> new Contention(run, spec).start());
     }
 
     @Test

@@ -21,6 +21,7 @@ import dev.gyre.replica.Replica;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.ReplicaService;
 import dev.gyre.replica.ReplicaSpec;
+import dev.gyre.testsupport.Seeds;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -91,7 +92,7 @@ class SqliteStoreTest {
 
     @Test
     void countsEachIncrementOnceUnderFaults(@TempDir Path root) throws IOException {
-        for (int seed = 0; seed < Integer.getInteger("sqlite.seeds", 3); seed++) {
+        Seeds.of(3, 50).forEach(seed -> {
             var stores = new TreeMap<String, Observed>();
             ServiceFactory<ReplicaProtocol, Runnable> factory = node -> replica(node, stores, root);
             Simulation.of(ReplicaProtocol.class, factory)
@@ -102,7 +103,7 @@ class SqliteStoreTest {
             for (var store : stores.values()) {
                 store.close();
             }
-        }
+        });
         assertThat(restored).as("restored checkpoints").hasPositiveValue();
     }
 

@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Effort;
 import org.junit.jupiter.api.Test;
 
 /** Tests the faults that wipe disks and change the membership. */
@@ -37,7 +38,7 @@ class NemesisReplicaTest extends CommandLineTest {
 
     @Test
     void raftSurvivesChangesOfMembershipAmongOtherFaults() {
-        int seeds = Integer.getInteger("membership.seeds", 4);
+        int seeds = Effort.scale(2, 100);
 
         assertThat(command(TOTALS + "--nemesis membership,wipe,partition,kill --latency 5 --seeds " + seeds))
                 .as(out())

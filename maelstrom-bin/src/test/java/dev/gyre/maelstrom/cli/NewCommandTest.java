@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.testsupport.Effort;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ class NewCommandTest extends CommandLineTest {
 
         int code = command("simulate -w " + workload + " --service " + template.packageName() + "."
                 + template.className() + " --node-count 3 --time-limit 10 --rate 30 --nemesis-interval 2 --nemesis "
-                + template.toleratedFaults() + " --seeds " + Integer.getInteger("templates.seeds", 3));
+                + template.toleratedFaults() + " --seeds " + Effort.scale(2, 20));
         assertThat(code).as(out() + err()).isZero();
     }
 

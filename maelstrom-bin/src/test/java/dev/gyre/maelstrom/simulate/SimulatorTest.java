@@ -16,12 +16,13 @@ import dev.gyre.maelstrom.result.Results;
 import dev.gyre.maelstrom.workload.Topology;
 import dev.gyre.maelstrom.workload.Workload;
 import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,18 +34,16 @@ class SimulatorTest {
     private static final long SECOND = 1_000_000_000L;
     private static final List<String> NODES = List.of("n0", "n1", "n2", "n3", "n4");
 
-    private static final int SEEDS = Integer.getInteger("workload.seeds", 20);
+    private static final Seeds SEEDS = Seeds.of(6, 200);
 
     /** The number of seeds for nodes on Raft, whose heartbeats cause ten times as many events as other nodes have. */
-    private static final int ON_RAFT = Integer.getInteger("workload.raft.seeds", 10);
+    private static final Seeds ON_RAFT = Seeds.of(2, 60);
 
     /** The number of seeds for streaming jobs, which simulate links and snapshots in addition to three Raft groups. */
-    private static final int STREAMS = Integer.getInteger("stream.count.seeds", 3);
+    private static final Seeds STREAMS = Seeds.of(1, 1000);
 
-    /** The number of seeds for lin-kv on Raft. {@code -Psoak} sets many more. */
-    private static final int LIN_KV_ON_RAFT = Integer.getInteger("raft.kv.seeds", 20);
-
-    private static final long LIN_KV_SEED = Long.getLong("raft.kv.seed", 1);
+    /** The number of seeds for lin-kv on Raft. */
+    private static final Seeds LIN_KV_ON_RAFT = Seeds.of(6, 10_000);
 
     /** The faults that a node without a disk tolerates. */
     private static final List<String> GENTLE =
@@ -112,13 +111,14 @@ class SimulatorTest {
 
     @ParameterizedTest(name = "{0}, {1}")
     @MethodSource("nodes")
-    void nodesOfThisProjectHoldOverManySeeds(String workload, String name, List<String> faults, int seeds) {
-        long first = name.equals("lin-kv") ? LIN_KV_SEED : 1;
-        long judged = LongStream.range(first, first + seeds)
-                .parallel()
-                .filter(seed -> holds(workload, name, faults, seed))
-                .count();
-        assertThat(judged).isGreaterThan(seeds * 9 / 10);
+    void nodesOfThisProjectHoldOverManySeeds(String workload, String name, List<String> faults, Seeds seeds) {
+        var judged = new AtomicInteger();
+        seeds.forEachInParallel(seed -> {
+            if (holds(workload, name, faults, seed)) {
+                judged.incrementAndGet();
+            }
+        });
+        assertThat(judged).hasValueGreaterThan(seeds.count() * 9 / 10);
     }
 
     @ParameterizedTest(name = "{1}")

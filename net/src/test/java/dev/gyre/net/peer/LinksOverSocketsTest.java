@@ -11,6 +11,7 @@ import dev.gyre.core.link.Links;
 import dev.gyre.core.link.Sent;
 import dev.gyre.core.link.Stamp;
 import dev.gyre.net.NetSettings;
+import dev.gyre.testsupport.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -165,28 +166,28 @@ class LinksOverSocketsTest {
         LinkedNode.await(() -> one.events.contains(new LinkEvent.CreditBack("n2", "slow")));
     }
 
-    /** A seed chooses the direction and the byte. {@code -Dcuts.seeds=10000} tries more. */
+    /** A seed chooses the direction and the byte. */
     @Test
     void c12EachRecordArrivesOnceAndInOrderWhereverAConnectionIsCut() {
-        int seeds = Integer.getInteger("cuts.seeds", 20);
-        int pairs = Math.min(20, Math.ceilDiv(seeds, 15)); // most of the time is spent waiting to reconnect
+        var seeds = Seeds.of(20, 100);
+        int pairs = Math.min(20, Math.ceilDiv(seeds.count(), 15)); // most of the time is spent waiting to reconnect
         try (var threads = Executors.newCachedThreadPool()) {
             IntStream.range(0, pairs)
                     .mapToObj(pair -> CompletableFuture.runAsync(
-                            () -> cut(pair * seeds / pairs, (pair + 1) * seeds / pairs), threads))
+                            () -> cut(seeds.stream().filter(seed -> seed % pairs == pair).toArray()), threads))
                     .toList()
                     .forEach(CompletableFuture::join);
         }
     }
 
-    private static void cut(int firstSeed, int endSeed) {
+    private static void cut(long[] seeds) {
         try (var data = new CuttingProxy();
                 var acks = new CuttingProxy();
                 var sender = new LinkedNode(NetSettings.of("n1").withPeers("n2=" + data.address()), 1);
                 var receiver = new LinkedNode(NetSettings.of("n2").withPeers("n1=" + acks.address()), 1)) {
             data.forwardTo(receiver.address());
             acks.forwardTo(sender.address());
-            for (int seed = firstSeed; seed < endSeed; seed++) {
+            for (long seed : seeds) {
                 var random = new SplittableRandom(seed);
                 var proxy = random.nextBoolean() ? data : acks;
                 int before = proxy.cuts();

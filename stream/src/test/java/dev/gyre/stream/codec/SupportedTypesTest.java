@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.stream.codec.ValueGenerators.Account;
 import dev.gyre.stream.codec.ValueGenerators.Box;
 import dev.gyre.stream.codec.ValueGenerators.Counter;
-import dev.gyre.stream.operator.Seeds;
+import dev.gyre.testsupport.Seeds;
 import java.lang.reflect.Array;
 import java.time.Month;
 import java.time.ZoneOffset;
@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("JavaUtilDate") // programs have such values
 class SupportedTypesTest {
     private static final Types TYPES = ValueGenerators.TYPES;
-    private static final int SEEDS = 30;
+    private static final Seeds SEEDS = Seeds.of(15, 2000);
 
     private static Object roundTrip(Object value) {
         return Objects.requireNonNull(TYPES.fromBytes(TYPES.toBytes(value, "op"), "part"));
@@ -56,7 +56,7 @@ class SupportedTypesTest {
     }
 
     private static void forEachValue(BiConsumer<Object, Random> check) {
-        Seeds.each(SupportedTypesTest.class, "types", SEEDS, random -> {
+        SEEDS.forEachRandom(random -> {
             new ValueGenerators(random).all().forEach(value -> check.accept(value, random));
         });
     }
@@ -142,7 +142,7 @@ class SupportedTypesTest {
 
     @Test
     void valuesCrossBetweenWorkersInColumns() {
-        Seeds.each(SupportedTypesTest.class, "types", SEEDS, random -> {
+        SEEDS.forEachRandom(random -> {
             var values = new ValueGenerators(random).all();
             var boxes = values.stream().map(value -> new Box(Set.of(), ZoneOffset.UTC, value));
             for (var column : List.of(values.toArray(), boxes.toArray())) {

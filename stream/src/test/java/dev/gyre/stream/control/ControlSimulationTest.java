@@ -2,29 +2,26 @@ package dev.gyre.stream.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Seeds;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs {@link ControlSimulation} over many seeds. {@code -Dcontrol.seed=N -Dcontrol.seeds=1} replays one with its
- * trace.
- */
+/** Runs {@link ControlSimulation} over many seeds. The replay of a failing seed prints its trace. */
 class ControlSimulationTest {
-    private static final long FIRST = Long.getLong("control.seed", 1);
-    private static final int SEEDS = Integer.getInteger("control.seeds", 100);
+    private static final Seeds SEEDS = Seeds.of(20, 300);
 
     @Test
     void jobHoldsItsInvariantsAndSettlesWhenFaultsEnd() {
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+        SEEDS.forEach(seed -> {
             var simulation = new ControlSimulation(seed);
             try {
                 simulation.run();
             } catch (AssertionError | RuntimeException e) {
-                if (SEEDS == 1) {
+                if (SEEDS.isReplay()) {
                     simulation.lines().forEach(System.out::println);
                 }
-                throw new AssertionError("replay with -Dcontrol.seed=" + seed + " -Dcontrol.seeds=1", e);
+                throw e;
             }
-        }
+        });
     }
 
     @Test

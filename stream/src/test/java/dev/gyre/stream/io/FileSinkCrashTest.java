@@ -3,6 +3,7 @@ package dev.gyre.stream.io;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.testing.SinkKit;
+import dev.gyre.testsupport.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,8 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * during the recovery, and checks that every line appears once, in files that never change.
  */
 class FileSinkCrashTest {
-    private static final int FIRST_SEED = Integer.getInteger("files.seed", 0);
-    private static final int SEEDS = Integer.getInteger("files.seeds", 4);
+    private static final Seeds SEEDS = Seeds.of(3, 500);
 
     private static final class Run {
         final Path folder;
@@ -35,7 +35,7 @@ class FileSinkCrashTest {
         int workers = 2;
         int next;
 
-        Run(Path folder, int seed) {
+        Run(Path folder, long seed) {
             this.folder = folder;
             this.random = new Random(seed);
             this.losesPower = seed % 2 == 0;
@@ -135,17 +135,16 @@ class FileSinkCrashTest {
 
     @Test
     void everyLineAppearsOnceWhereverTheSinkCrashes(@TempDir Path folder) {
-        for (int seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+        SEEDS.forEach(seed -> {
             int operation = 0;
             try {
                 while (new Run(folder.resolve(seed + "-" + operation), seed).crashAt(operation)) {
                     operation++;
                 }
             } catch (AssertionError | IOException | RuntimeException e) {
-                throw new AssertionError(
-                        "-Dfiles.seed=" + seed + " -Dfiles.seeds=1 fails at operation " + operation, e);
+                throw new AssertionError("the crash at operation " + operation, e);
             }
             assertThat(operation).isGreaterThan(10);
-        }
+        });
     }
 }

@@ -1,11 +1,13 @@
 package dev.gyre.stream.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
-import java.io.File;
+import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.Soak;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -28,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -36,16 +37,11 @@ import org.junit.jupiter.api.io.TempDir;
  * after every poll, and by one that runs only at the start and at the end. Wherever the mode allows it, the writer
  * continues in the rotated file for a while, as a server does until it reopens its log.
  *
- * <p>In an ordinary build, the writers, logrotate and the readers take turns, so nothing depends on timing. With
- * {@code -Dlogrotate.seconds=120} they also run at the same time, beside a job, with a rotation every second.
+ * <p>In an ordinary build, the writers, logrotate and the readers take turns, so nothing depends on timing. In the
+ * soak profile, they also run at the same time, beside a job, with a rotation every second.
  */
+@Needs(Program.LOGROTATE)
 class LogrotateTest {
-    private static final Path LOGROTATE = Stream.of(System.getenv("PATH").split(File.pathSeparator, 0))
-            .map(bin -> Path.of(bin, "logrotate"))
-            .filter(Files::isExecutable)
-            .findFirst()
-            .orElse(Path.of("/usr/sbin/logrotate"));
-
     private static final Duration INTERVAL = Duration.ofMillis(20);
 
     /** The number of lines that a late writer adds to a rotated file. */
@@ -144,7 +140,6 @@ class LogrotateTest {
 
     @BeforeEach
     void startLogs() throws IOException {
-        assumeTrue(Files.isExecutable(LOGROTATE) || "true".equals(System.getenv("CI")), "logrotate is not installed");
         for (var mode : MODES) {
             logs.add(new Log(mode, folder.resolve("log" + logs.size())));
         }
@@ -181,7 +176,7 @@ class LogrotateTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "logrotate.seconds", matches = "\\d+")
+    @Soak
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void logsThatAreRotatedEverySecondArriveComplete() throws IOException, InterruptedException {
         var job = Job.named("logs", flow -> {
@@ -194,7 +189,7 @@ class LogrotateTest {
                 assertThat(readUpToLastLine(log, running)).containsExactly(line(0));
             }
             long start = System.nanoTime();
-            for (int round = 0; round < Integer.getInteger("logrotate.seconds"); round++) {
+            for (int round = 0; round < Effort.scale(10, 120); round++) {
                 var logrotate = startLogrotate(round);
                 while (logrotate.isAlive()) {
                     tick();
@@ -248,7 +243,7 @@ class LogrotateTest {
         logs.forEach(log -> text.append(log.configuration(round)));
         var configuration = Files.writeString(folder.resolve("logrotate.conf"), text);
         Files.setPosixFilePermissions(configuration, PosixFilePermissions.fromString("rw-------"));
-        return new ProcessBuilder(LOGROTATE.toString(), "-f", "-s", folder + "/state", configuration.toString())
+        return new ProcessBuilder(Program.LOGROTATE.path().toString(), "-f", "-s", folder + "/state", configuration.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("logrotate.out").toFile())
                 .start();

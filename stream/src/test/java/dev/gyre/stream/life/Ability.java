@@ -1,6 +1,5 @@
 package dev.gyre.stream.life;
 
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Set;
 
@@ -21,32 +20,11 @@ enum Ability {
     /** Changes of the program, in two of three lives. */
     CHANGES;
 
-    /**
-     * The features that the engine lacks, each with a comment on what is missing. {@code -Djoblife.abilities=all}
-     * enables them too.
-     */
-    static final Set<Ability> NOT_YET = Collections.unmodifiableSet(EnumSet.noneOf(Ability.class));
-
-    /** Returns the features that the system property names, or by default all supported ones. */
-    static Set<Ability> chosen() {
-        var named = System.getProperty("joblife.abilities", "");
-        if (named.equals("all")) {
-            return EnumSet.allOf(Ability.class);
-        }
-        var chosen = EnumSet.noneOf(Ability.class);
-        for (var ability : values()) {
-            boolean isNamed = Set.of(named.split(",")).contains(ability.name());
-            if (named.isEmpty() ? !NOT_YET.contains(ability) : isNamed) {
-                chosen.add(ability);
-            }
-        }
-        return chosen;
+    static Set<Ability> all() {
+        return EnumSet.allOf(Ability.class);
     }
 
-    /** Returns the {@linkplain #chosen chosen} features without {@link #CHANGES}. */
     static Set<Ability> withoutChanges() {
-        var chosen = chosen();
-        chosen.remove(CHANGES);
-        return chosen;
+        return EnumSet.complementOf(EnumSet.of(CHANGES));
     }
 }

@@ -3,6 +3,7 @@ package dev.gyre.stream.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.life.Census.Fate;
+import dev.gyre.testsupport.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -10,8 +11,7 @@ import org.junit.jupiter.api.Test;
  * {@link JobLifeRun}.
  */
 class JobLifeTest {
-    private static final long SEED = Long.getLong("joblife.seed", 1);
-    private static final int SEEDS = Integer.getInteger("joblife.seeds", 300);
+    private static final Seeds SEEDS = Seeds.of(40, 20_000);
 
     /** The number of seeds from which on every change is expected to have been drawn. */
     private static final int SEEDS_FOR_ALL_CHANGES = 300;
@@ -20,13 +20,10 @@ class JobLifeTest {
     void countsEachRecordOnceWhateverIsDoneBetween() {
         var census = new Census();
 
-        assertThat(JobLifeRun.firstFailure(SEED, SEEDS, Ability.chosen(), census))
-                .as("mvn test -pl stream -am -Dtest=JobLifeTest -Dsurefire.failIfNoSpecifiedTests=false"
-                        + " -Djoblife.seed=SEED -Djoblife.seeds=1")
-                .isEmpty();
+        SEEDS.forEachInParallel(seed -> assertThat(JobLifeRun.firstFailure(seed, 1, Ability.all(), census)).isEmpty());
 
         System.out.print(census);
-        if (SEEDS >= SEEDS_FOR_ALL_CHANGES && Ability.chosen().contains(Ability.CHANGES)) {
+        if (SEEDS.count() >= SEEDS_FOR_ALL_CHANGES) {
             assertEveryOutcomeOccurred(census);
         }
     }
@@ -49,7 +46,7 @@ class JobLifeTest {
     @Test
     void joiningWorkerChecksTheStoredTypes() {
         for (long seed : new long[] {3637, 5641, 6991}) {
-            assertThat(JobLifeRun.firstFailure(seed, 1, Ability.chosen(), new Census()))
+            assertThat(JobLifeRun.firstFailure(seed, 1, Ability.all(), new Census()))
                     .isEmpty();
         }
     }

@@ -75,12 +75,12 @@ class ArrivalSeedsTest {
 
     @Test
     void noRecordIsLateAndTheTimesOfEachPartitionIncrease() {
-        SeededJob.forEachSeed(getClass(), ArrivalSeedsTest::check);
+        SeededJob.forEachSeed(ArrivalSeedsTest::check);
     }
 
     @Test
     void windowsThatFireWhileIdleFireOnceAndAreNotLateDownstream() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var hours = LongStream.rangeClosed(0, random.nextLong(10)).boxed().toList();
             var run = ADVANCING.newRun(random).partition("in", 0, hours).finish();
 

@@ -144,7 +144,7 @@ class BroadcastSeedsTest {
 
     @Test
     void recordsAndTimersSeeTheRulesOfTheirOwnTime() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var rules = rules(random, 0, SECONDS);
             var events = events(random, 0, SECONDS);
             var run = BY_TIME.newRun(random)
@@ -158,7 +158,7 @@ class BroadcastSeedsTest {
 
     @Test
     void rulesSurviveAChangeOfTheNumberOfKeyGroups() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var rules = rules(random, 0, SECONDS / 4);
             var events = events(random, SECONDS / 2, SECONDS);
             var run = BY_TIME.newRun(random)
@@ -175,7 +175,7 @@ class BroadcastSeedsTest {
 
     @Test
     void recordsWaitForACompleteBroadcast() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var rules = rules(random, 0, SECONDS);
             var events = events(random, 0, SECONDS);
             var run = WHEN_COMPLETE.newRun(random).partition("rules", 0, List.of());
@@ -194,7 +194,7 @@ class BroadcastSeedsTest {
     /** What a record sees while updates arrive is not defined, so the job is resumed with probes after its end. */
     @Test
     void allWorkersAgreeOnUpdatesWithoutTimestamps() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var rules = rules(random, 0, SECONDS);
             var run = ON_ARRIVAL.newRun(random).partition("rules", 0, List.of());
             rules.forEach(rule -> run.partition("rules", (int) rule.name % 3, List.of(rule)));

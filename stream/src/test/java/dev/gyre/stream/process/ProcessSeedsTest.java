@@ -100,7 +100,7 @@ class ProcessSeedsTest {
 
     @Test
     void functionInTimeOrderSeesTheSameHoweverTheInputInterleaves() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var lefts = events(random);
             var rights = events(random);
             var run = ORDERED.newRun(random)
@@ -124,7 +124,7 @@ class ProcessSeedsTest {
 
     @Test
     void functionInArrivalOrderGetsEachRecordTimerAndEndOnce() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var lefts = events(random);
             var rights = events(random);
             var run = UNORDERED
@@ -154,7 +154,7 @@ class ProcessSeedsTest {
     @Test
     void eachRecordIsEitherDeliveredInOrderOrDivertedToTheLateStreamOfItsInput() {
         var diverted = new AtomicInteger();
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var inputs = Map.of("left", events(random), "right", events(random));
             var run = DIVERTING.newRun(random);
             inputs.forEach((side, events) -> run.partition(side, 0, events));

@@ -10,6 +10,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -99,24 +100,12 @@ public final class SeededJob {
     }
 
     /**
-     * Runs a test for {@code -Doperators.seeds} seeds, 200 by default, or only for {@code -Doperators.seed}.
+     * Runs a test with a random number generator for each seed.
      *
      * @throws AssertionError if a seed fails, with the command that replays it
      */
-    public static void forEachSeed(Class<?> test, Consumer<Random> check) {
-        var only = Long.getLong("operators.seed");
-        long first = only == null ? 1 : only;
-        long last = only == null ? Long.getLong("operators.seeds", 200) : only;
-        for (long seed = first; seed <= last; seed++) {
-            try {
-                check.accept(new Random(seed * 0x9e3779b97f4a7c15L)); // close seeds would begin alike
-            } catch (RuntimeException | AssertionError failure) {
-                throw new AssertionError(
-                        "mvn test -pl stream -am -Dtest=" + test.getSimpleName()
-                                + " -Dsurefire.failIfNoSpecifiedTests=false -Doperators.seed=" + seed + "\n"
-                                + failure.getMessage(),
-                        failure);
-            }
-        }
+    public static void forEachSeed(Consumer<Random> check) {
+        // Without the multiplier, the generators of neighbouring seeds would begin alike.
+        Seeds.of(50, 5000).forEach(seed -> check.accept(new Random(seed * 0x9e3779b97f4a7c15L)));
     }
 }

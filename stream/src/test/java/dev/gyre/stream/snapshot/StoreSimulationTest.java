@@ -2,14 +2,14 @@ package dev.gyre.stream.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Seeds;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Runs {@link StoreRun} over many seeds. A failure starts with the command line that replays it. */
+/** Runs {@link StoreRun} over many seeds. */
 class StoreSimulationTest {
-    private static final long SEED = Long.getLong("store.seed", 1);
-    private static final int SEEDS = Integer.getInteger("store.seeds", 20);
+    private static final Seeds SEEDS = Seeds.of(4, 60);
 
     /** The minimum average count of each event per run. With fewer, the runs would prove little. */
     private static final Map<String, Double> EXPECTED = Map.of(
@@ -24,23 +24,16 @@ class StoreSimulationTest {
             "delete ok", 100.0);
 
     @Test
-    void whatWasPromisedIsThereAndNothingElse() {
+    void storeKeepsEveryCommittedSnapshotAndNoOtherData() {
         TreeMap<String, Long> counts = new TreeMap<>();
-        for (long seed = SEED; seed < SEED + SEEDS; seed++) {
+        SEEDS.forEach(seed -> {
             var run = new StoreRun(seed);
-            try {
-                run.run();
-            } catch (RuntimeException | AssertionError failure) {
-                throw new AssertionError(
-                        "mvn test -pl stream -am -Dtest=StoreSimulationTest -Dsurefire.failIfNoSpecifiedTests=false"
-                                + " -Dstore.seed=" + seed + " -Dstore.seeds=1\n" + failure.getMessage(),
-                        failure);
-            }
+            run.run();
             run.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
-        }
-        if (SEEDS >= 50) {
+        });
+        if (SEEDS.count() >= 50) {
             EXPECTED.forEach((what, share) ->
-                    assertThat(counts.getOrDefault(what, 0L)).as(what).isGreaterThan((long) (share * SEEDS)));
+                    assertThat(counts.getOrDefault(what, 0L)).as(what).isGreaterThan((long) (share * SEEDS.count())));
         }
     }
 }

@@ -120,7 +120,7 @@ class LookupSeedsTest {
 
     @Test
     void resultsAndFailuresOfEachKeyComeOnceInOrderAndBeforeTheirWatermark() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var requests = requests(random);
             var run = run(KEYED, requests, random);
 
@@ -144,7 +144,7 @@ class LookupSeedsTest {
 
     @Test
     void recordsWithoutKeysKeepTheOrderOfTheirPartition() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var requests = requests(random);
 
             assertThat(run(UNKEYED, requests, random).outputByKey("out"))
@@ -154,7 +154,7 @@ class LookupSeedsTest {
 
     @Test
     void idleInputLetsNoWatermarkOvertakeARecord() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var requests = requests(random);
             var run = IDLING.newRun(random).partition("in", 0, requests).finish();
 

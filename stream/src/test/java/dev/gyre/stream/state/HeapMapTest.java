@@ -3,7 +3,7 @@ package dev.gyre.stream.state;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gyre.stream.operator.Seeds;
+import dev.gyre.testsupport.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +30,7 @@ class HeapMapTest {
 
     @Test
     void behavesLikeATreeMap() {
-        Seeds.each(getClass(), "map", 30, random -> {
+        Seeds.of(30, 1000).forEachRandom(random -> {
             var keys = KEYS.get(random.nextInt(KEYS.size()));
             var map = new HeapMap(keys.apply(0), 0);
             var model = new TreeMap<Object, Object>(SortKeys::compare);

@@ -8,9 +8,9 @@ import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
-import dev.gyre.stream.operator.Seeds;
 import dev.gyre.stream.state.StoreLayout.Column;
 import dev.gyre.stream.state.StoreLayout.Shape;
+import dev.gyre.testsupport.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,7 +88,7 @@ class HeapStoreTest {
     @Test
     void sectionsReproduceTheStore() {
         var increments = new AtomicInteger();
-        Seeds.each(getClass(), "orderedStore", 30, random -> {
+        Seeds.of(30, 2000).forEachRandom(random -> {
             var store = new HeapStore(LAYOUT);
             var copy = new HeapStore(LAYOUT);
             var model = new Model();

@@ -91,7 +91,7 @@ class JoinSeedsTest {
 
     @Test
     void joinsEmitTheSameResultsAndTimestampsHoweverTheInputsInterleave() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var lefts = Event.some(random);
             var rights = Event.some(random);
             var run = JOINS.newRun(random)

@@ -80,7 +80,7 @@ class SequenceSeedsTest {
 
     @Test
     void operatorsEmitTheSameHoweverTheInputInterleaves() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var events = Event.some(random);
             var run = JOB.newRun(random).input("in", events, Event::time).finish();
             var sequences = events.stream().sorted(Event.BY_TIME).collect(groupingBy(Event::key));

@@ -167,7 +167,7 @@ class TableSeedsTest {
 
     @Test
     void withTimestampsEachTableEmitsExactlyItsDifferenceAtEachTime() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var lefts = Event.some(random);
             var rights = Event.some(random);
             var run = TIMED.newRun(random)
@@ -199,7 +199,7 @@ class TableSeedsTest {
 
     @Test
     void withoutTimestampsTheChangesLeadToTheSameFinalTables() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var inputs = Map.of("left", Event.some(random), "right", Event.some(random));
             var run = UNTIMED.newRun(random);
             new TreeMap<>(inputs).forEach((source, events) -> {
@@ -214,7 +214,7 @@ class TableSeedsTest {
 
     @Test
     void lateRecordsLeadToTheSameFinalTables() {
-        SeededJob.forEachSeed(getClass(), random -> {
+        SeededJob.forEachSeed(random -> {
             var lefts = withoutTies(Event.some(random));
             var rights = withoutTies(Event.some(random));
             Collections.shuffle(lefts, random);

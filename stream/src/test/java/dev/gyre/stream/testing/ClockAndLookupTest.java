@@ -22,6 +22,7 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.node.JobMessage;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -279,10 +280,9 @@ class ClockAndLookupTest {
 
     @Test
     void lookupsBroadcastsAndArrivalTimesAreExactUnderTheUsualFaults() {
-        var seeds = LongStream.rangeClosed(1, Integer.getInteger("clockAndLookup.seeds", 2));
         var output = JobKit.<String>of(sink -> Job.named("priced", 8, flow -> priced(flow, sink)))
                 .assertExactlyOnce(Simulation.of(JobMessage.class, node -> (event, network) -> {})
-                        .seeds(seeds.boxed().toList()));
+                        .seeds(Seeds.of(1, 100).list()));
 
         assertThat(output).hasSize(300).contains("9 {0=0}", "10 {0=0, 1=1}", "199 {0=18, 1=19}", "visit 99 1");
     }

@@ -12,6 +12,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,18 +21,17 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class JobKitTest {
-    private static final int SEEDS = Integer.getInteger("jobkit.seeds", 2);
+    private static final Seeds SEEDS = Seeds.of(2, 10);
 
     private record Unused() {}
 
     /** Returns a simulation with a few seeds, like the one that a {@code @SimulationTest} receives. */
     private static Simulation<?, ?> simulation() {
         return Simulation.<Unused, Void>of(Unused.class, node -> (event, network) -> {})
-                .seeds(LongStream.rangeClosed(1, SEEDS).boxed().toList());
+                .seeds(SEEDS.list());
     }
 
     private static <T> JobKit<T> kit(Function<Stream<Long>, Stream<T>> operators) {

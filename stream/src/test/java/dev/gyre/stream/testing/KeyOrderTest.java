@@ -14,6 +14,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.node.JobMessage;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a sink which needs the records of each key in order gets them so through rescales and recoveries. */
 class KeyOrderTest {
-    private static final int SEEDS = Integer.getInteger("keyOrder.seeds", 4);
+    private static final Seeds SEEDS = Seeds.of(2, 300);
     private static final int KEYS = 32;
 
     private record Ordered<T>(Sink<T> sink) implements Sink<T> {
@@ -62,7 +63,7 @@ class KeyOrderTest {
 
     @Test
     void recordsOfEachKeyAreCommittedOnceAndInOrder() {
-        var seeds = LongStream.rangeClosed(1, SEEDS).boxed().toList();
+        var seeds = SEEDS.list();
         var counts = JobKit.<Keyed<Long, Long>>of(sink -> counting(50 * KEYS, sink))
                 .comparing(KeyOrderTest::byKey)
                 .assertExactlyOnce(Simulation.of(JobMessage.class, node -> (event, network) -> {})

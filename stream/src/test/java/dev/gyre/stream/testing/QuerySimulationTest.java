@@ -21,13 +21,13 @@ import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.query.Query;
 import dev.gyre.stream.query.QueryMessage;
 import dev.gyre.stream.query.QueryResult;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
  * that update gets, and the job commits these to a sink. An answer with a stamp that the sink never shows was rolled back.
  */
 class QuerySimulationTest {
-    private static final int SEEDS = Integer.getInteger("queries.seeds", 4);
+    private static final Seeds SEEDS = Seeds.of(4, 300);
     private static final long RECORDS = 600;
     private static final int KEYS = 6;
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
@@ -170,7 +170,7 @@ class QuerySimulationTest {
                 .latency(Latency.exponential(Duration.ofMillis(2)))
                 .chaos(Duration.ofSeconds(12))
                 .settle(Duration.ofSeconds(60))
-                .seeds(LongStream.rangeClosed(1, SEEDS).boxed().toList())
+                .seeds(SEEDS.list())
                 .beforeEachRun(seed -> trial = new Trial())
                 .test(run -> trial.play(run));
     }

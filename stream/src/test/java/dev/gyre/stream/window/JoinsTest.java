@@ -10,8 +10,8 @@ import dev.gyre.stream.operator.Instances;
 import dev.gyre.stream.operator.LateRecord;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.Recorder;
-import dev.gyre.stream.operator.Seeds;
 import dev.gyre.stream.state.HeapBackend;
+import dev.gyre.testsupport.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,7 +37,7 @@ class JoinsTest {
 
     @Test
     void pairsMatchTheReference() {
-        Seeds.each(JoinsTest.class, "joins", 1000, JoinsTest::run);
+        Seeds.of(300, 10_000).forEachRandom(JoinsTest::run);
     }
 
     private static void run(Random random) {

@@ -2,7 +2,7 @@ package dev.gyre.stream.window;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.stream.operator.Seeds;
+import dev.gyre.testsupport.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Random;
@@ -15,7 +15,7 @@ class TimeSortedRecordsTest {
 
     @Test
     void recordsAreSortedByTimeAndThenByArrival() {
-        Seeds.each(TimeSortedRecordsTest.class, "sorted", 20, TimeSortedRecordsTest::run);
+        Seeds.of(20, 1000).forEachRandom(TimeSortedRecordsTest::run);
     }
 
     private static void run(Random random) {

@@ -11,8 +11,8 @@ import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Instances;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.Recorder;
-import dev.gyre.stream.operator.Seeds;
 import dev.gyre.stream.state.HeapBackend;
+import dev.gyre.testsupport.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 class TimedStateOperatorTest {
     @Test
     void timersMatchTheReference() {
-        Seeds.each(TimedStateOperatorTest.class, "timers", 2000, TimedStateOperatorTest::run);
+        Seeds.of(500, 20_000).forEachRandom(TimedStateOperatorTest::run);
     }
 
     /** A function whose records are numbers that encode what to do with the state and the timer. */

@@ -11,9 +11,9 @@ import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.Recorder;
-import dev.gyre.stream.operator.Seeds;
 import dev.gyre.stream.state.GroupSnapshotOutput;
 import dev.gyre.stream.state.HeapBackend;
+import dev.gyre.testsupport.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -96,7 +96,7 @@ class TimerChangesTest {
 
     @Test
     void changesAreSmallAndRestoreTheState() {
-        Seeds.each(TimerChangesTest.class, "timerchanges", 30, TimerChangesTest::run);
+        Seeds.of(30, 1000).forEachRandom(TimerChangesTest::run);
     }
 
     @Test

@@ -16,8 +16,8 @@ import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.LateRecord;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.Recorder;
-import dev.gyre.stream.operator.Seeds;
 import dev.gyre.stream.state.HeapBackend;
+import dev.gyre.testsupport.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -30,7 +30,7 @@ class WindowsTest {
 
     @Test
     void resultsMatchTheReference() {
-        Seeds.each(WindowsTest.class, "windows", 2000, WindowsTest::run);
+        Seeds.of(400, 20_000).forEachRandom(WindowsTest::run);
     }
 
     /** The ways in which an aggregate can collect the values of a window, which arrive in ascending order. */

@@ -2,18 +2,15 @@ package dev.gyre.stream.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Seeds;
 import org.junit.jupiter.api.Test;
 
 /** Tests the migration of key groups under arbitrary orders of events; see {@link RescaleRun}. */
 class RescaleTest {
-    private static final long SEED = Long.getLong("rescale.seed", 1);
-    private static final int SEEDS = Integer.getInteger("rescale.seeds", 200);
+    private static final Seeds SEEDS = Seeds.of(40, 20_000);
 
     @Test
     void totalsOrderAndTimeSurviveAnyRescale() {
-        assertThat(RescaleRun.firstFailure(SEED, SEEDS))
-                .as("mvn test -pl stream -am -Dtest=RescaleTest -Dsurefire.failIfNoSpecifiedTests=false"
-                        + " -Drescale.seed=SEED -Drescale.seeds=1")
-                .isEmpty();
+        SEEDS.forEachInParallel(seed -> assertThat(RescaleRun.firstFailure(seed, 1)).isEmpty());
     }
 }

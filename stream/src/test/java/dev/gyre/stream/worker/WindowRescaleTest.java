@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.KeyedStream;
 import dev.gyre.stream.Probe;
-import dev.gyre.stream.SeedSweep;
 import dev.gyre.stream.Stream;
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Keyed;
@@ -20,6 +19,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.JobFrameCodec;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,8 +40,7 @@ import org.junit.jupiter.api.Test;
  * serialize all frames.
  */
 public class WindowRescaleTest {
-    private static final long SEED = Long.getLong("rescale.seed", 1);
-    private static final int SEEDS = Integer.getInteger("rescale.seeds", 40);
+    private static final Seeds SEEDS = Seeds.of(8, 20_000);
 
     /** How far a record may be behind an earlier one of its partition. */
     private static final int DISORDER = 20;
@@ -61,11 +60,7 @@ public class WindowRescaleTest {
     @Test
     void resultsSurviveAnyRescale() {
         var codec = ThreadLocal.withInitial(WindowRescaleTest::codec);
-        assertThat(SeedSweep.firstFailure(
-                        SEED, SEEDS, seed -> run(seed, seed % 4 == 0 ? Cluster.asBytes(codec.get()) : frame -> frame)))
-                .as(
-                        "mvn test -pl stream -am -Dtest=WindowRescaleTest -Dsurefire.failIfNoSpecifiedTests=false -Drescale.seed=SEED -Drescale.seeds=1")
-                .isEmpty();
+        SEEDS.forEachInParallel(seed -> run(seed, seed % 4 == 0 ? Cluster.asBytes(codec.get()) : frame -> frame));
     }
 
     /**

@@ -33,7 +33,7 @@ public final class Story {
     /** The name begins with "c", which the id of a node must not. */
     private static final String JOB = "counts";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("story.patience", 120));
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Duration OUTAGE = Duration.ofSeconds(5);
     private static final Pattern NOT_IN_IMAGE =
             Pattern.compile("kubernetes-|operator-|bc|junit-|mockito-|byte-buddy|assertj-");

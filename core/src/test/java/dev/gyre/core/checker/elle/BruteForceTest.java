@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.checker.elle.graph.CycleKind.Order;
 import dev.gyre.core.history.Operation;
+import dev.gyre.testsupport.Effort;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** The checkers against judges that try everything, on 20 000 tiny histories of each kind. */
+/** Compares the checkers with an exhaustive search, on thousands of tiny histories of each kind. */
 final class BruteForceTest {
-    private static final int HISTORIES = Integer.getInteger("checker.histories", 4_000);
+    private static final int HISTORIES = Effort.scale(2_000, 20_000);
 
     /** How often a judge and a checker found a model to hold or not. */
     private static final class Tally {

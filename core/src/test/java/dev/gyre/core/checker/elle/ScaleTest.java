@@ -6,6 +6,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.history.Operation;
+import dev.gyre.testsupport.Effort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,9 +15,9 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
-/** Histories of 100 000 transactions; the figures are printed, and no time is asserted. */
+/** Checks histories of up to 100,000 transactions. The times are printed, but not asserted. */
 final class ScaleTest {
-    private static final int TRANSACTIONS = Integer.getInteger("checker.transactions", 20_000);
+    private static final int TRANSACTIONS = Effort.scale(20_000, 100_000);
     private static final int CONCURRENCY = 20;
     private static final int ACTIVE_KEYS = 10;
     private static final int WRITES_PER_KEY = 64;
