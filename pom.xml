@@ -47,6 +47,7 @@
     <module>connectors/kubernetes</module>
     <module>examples</module>
     <module>maelstrom-bin</module>
+    <module>test-report</module>
   </modules>
 
   <properties>
@@ -85,6 +86,8 @@
     <!-- The JUnit tags that a build leaves out; see Slow and Soak in test-support. -->
     <excludedGroups>slow,soak</excludedGroups>
     <gyre.effort>1</gyre.effort>
+    <!-- Whether test-report accepts skipped tests. -->
+    <gyre.maySkip>true</gyre.maySkip>
   </properties>
 
   <dependencyManagement>
@@ -428,6 +431,7 @@
       <properties>
         <excludedGroups>soak</excludedGroups>
         <gyre.effort>2</gyre.effort>
+        <gyre.maySkip>false</gyre.maySkip>
       </properties>
     </profile>
     <profile>
@@ -436,6 +440,7 @@
       <properties>
         <excludedGroups/>
         <gyre.effort>full</gyre.effort>
+        <gyre.maySkip>false</gyre.maySkip>
       </properties>
     </profile>
     <profile>

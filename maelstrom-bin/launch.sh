@@ -156,6 +156,7 @@ gyre_report_progress() {
     done
 }
 
+# gyre_build PROGRAM: builds the jars and the class cache of the program, unless another process does so meanwhile.
 gyre_build() {
     mkdir -p "$gyre_work"
     lock=$gyre_work/build.lock
@@ -169,14 +170,16 @@ gyre_build() {
     if ! gyre_class_path; then
         command -v mvn >/dev/null 2>&1 || gyre_fail "gyre: the jars are not built yet, and mvn is not on the PATH; install Maven, or \
 run the build elsewhere: mvn package -DskipTests in $gyre_home/.."
-        echo "gyre: first use: building with Maven, for a minute or so (log: $gyre_work/build.log)" >&2
+        echo "gyre: first use: building with Maven, which takes a minute or two on two cores (log: $gyre_work/build.log)" >&2
         : >"$gyre_work/build.log"
         gyre_report_progress "$gyre_work/build.log" </dev/null >/dev/null &
         reporter=$!
         # Not SIGTERM: a subshell that has just been forked still has our trap, and loses that signal.
         trap 'kill -9 "$reporter" 2>/dev/null; gyre_unlock "$lock"' EXIT
         built=0
-        (cd "$gyre_home/.." && mvn -B -ntp package -Dmaven.test.skip=true -pl maelstrom-bin -am) \
+        # Maven exits before the optimizing compiler would pay off.
+        (cd "$gyre_home/.." && MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" \
+            mvn -B -ntp package -Dmaven.test.skip=true -pl maelstrom-bin -am) \
             >"$gyre_work/build.log" 2>&1 </dev/null || built=$?
         kill -9 "$reporter" 2>/dev/null
         wait "$reporter" 2>/dev/null
@@ -187,10 +190,9 @@ run the build elsewhere: mvn package -DskipTests in $gyre_home/.."
         fi
         gyre_class_path || gyre_fail "gyre: the build left no jars in $gyre_target; see $gyre_work/build.log"
         if [ -z "${GYRE_NO_CACHE:-}" ]; then
-            echo 'gyre: preparing faster starts' >&2
-            sed -n 's/^\([a-z][a-z-]*\) .*/\1/p' "$gyre_home/programs" | while read -r each; do
-                gyre_train "$each" </dev/null
-            done
+            # Other programs get their caches when they are first started.
+            echo "gyre: preparing faster starts of $1" >&2
+            gyre_train "$1" </dev/null
         fi
     fi
     trap - EXIT INT TERM
@@ -375,7 +377,7 @@ gyre_start() {
     shift
     gyre_find_java
     # While another process is building, the jars may be incomplete.
-    { [ ! -d "$gyre_work/build.lock" ] && gyre_class_path; } || gyre_build
+    { [ ! -d "$gyre_work/build.lock" ] && gyre_class_path; } || gyre_build "$program"
     gyre_describe "$program"
     gyre_choose_profile "$@"
     gyre_options_of "$profile"

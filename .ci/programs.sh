@@ -1,0 +1,72 @@
+# shellcheck shell=bash
+# Sourced by .ci/run: provides the external programs of its stages on Debian, without starting any service.
+# A program that is already installed is used as it is. The caller sets "tools" to a temporary folder.
+
+PATH=$PATH:/usr/sbin:${tools:?}/usr/bin:$tools/usr/sbin
+
+as_root() {
+    if [ "$(id -u)" = 0 ]; then "$@"; else sudo "$@"; fi
+}
+
+update_package_lists() {
+    [ -e "$tools/updated" ] || as_root apt-get -qq update
+    touch "$tools/updated"
+}
+
+apt_get() {
+    update_package_lists
+    as_root env DEBIAN_FRONTEND=noninteractive UCF_FORCE_CONFFOLD=1 apt-get -q -y --no-install-recommends "$@"
+}
+
+# installed PROGRAM PACKAGE: installs a Debian package that has no service.
+installed() {
+    command -v "$1" >/dev/null || apt_get install "$2"
+}
+
+# unpacked PROGRAM PACKAGE: unpacks a Debian package whose installation would start a service or a timer, and installs
+# only its libraries.
+unpacked() {
+    ! command -v "$1" >/dev/null || return 0
+    update_package_lists
+    (cd "$tools" && apt-get -q download "$2" && dpkg-deb -x "$2"_*.deb .)
+    if [[ $(ldd "$(command -v "$1")") == *'not found'* ]]; then
+        apt_get satisfy "$(dpkg-deb -f "$tools/$2"_*.deb Depends | tr , '\n' | sed -n 's/^ *lib/lib/p' | paste -sd ,)"
+    fi
+    "$1" --version
+}
+
+# from_conda 'PROGRAM...' PACKAGE...: provides programs that Debian does not have.
+from_conda() {
+    local program missing=
+    for program in $1; do
+        command -v "$program" >/dev/null || missing="$missing $program"
+    done
+    [ -n "$missing" ] || return 0
+    if ! command -v micromamba >/dev/null; then
+        echo "Install micromamba, or put these programs on the PATH:$missing" >&2
+        return 1
+    fi
+    micromamba create -q -y -p "$tools/$2" -c conda-forge "${@:2}"
+    PATH=$PATH:$tools/$2/bin
+}
+
+provide_postgres() {
+    if ! command -v initdb >/dev/null && ! ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1; then
+        as_root mkdir -p /etc/postgresql-common
+        echo 'create_main_cluster = false' | as_root tee /etc/postgresql-common/createcluster.conf >/dev/null
+        apt_get install postgresql
+    fi
+}
+
+# Provides each constant of dev.gyre.testsupport.Program.
+provide_test_programs() {
+    provide_postgres
+    installed git git
+    installed ip iproute2
+    installed mariadbd mariadb-server-core
+    installed strace strace
+    unpacked logrotate logrotate
+    unpacked pgbouncer pgbouncer
+    unpacked promtool prometheus
+    from_conda minio minio-server
+}

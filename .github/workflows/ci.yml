@@ -1,0 +1,60 @@
+# Runs the stages of .ci/run in parallel for every change, and the parts of the soak profile every night.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+    inputs:
+      soak:
+        description: Run the soak profile instead of the stages
+        type: boolean
+
+permissions:
+  contents: read
+
+jobs:
+  check:
+    name: ${{ matrix.stage }}
+    runs-on: ubuntu-latest
+    timeout-minutes: ${{ startsWith(matrix.stage, 'soak') && 300 || 40 }}
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: >-
+          ${{ fromJSON((github.event_name == 'schedule' || inputs.soak)
+            && '["soak 1/6", "soak 2/6", "soak 3/6", "soak 4/6", "soak 5/6", "soak 6/6"]'
+            || '["lint", "test", "outside", "cluster", "kubernetes"]') }}
+    # .ci/run installs Debian's packages. Tests create network namespaces, and need their killed processes to be reaped.
+    container:
+      image: debian:bookworm
+      options: --privileged --init
+    env:
+      LANG: C.UTF-8
+    steps:
+      - name: Install the basic tools
+        run: |
+          apt-get -qq update
+          apt-get -q -y --no-install-recommends install bzip2 ca-certificates curl git maven openssl procps python3
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # The compatibility tests compile the releases from the history.
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          cache: maven
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/run ${{ matrix.stage }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: test-reports-${{ strategy.job-index }}
+          path: "**/target/surefire-reports"
+          if-no-files-found: ignore

@@ -1,0 +1,77 @@
+package dev.gyre.testsupport;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+
+import dev.gyre.testsupport.ClassResult.Skip;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+
+/**
+ * The summary that ends a build: its slowest test classes, the tests that it skipped and why, and those that failed.
+ * The module {@code test-report} runs it after all others.
+ *
+ * @param results the results of all modules
+ */
+public record BuildReport(List<ClassResult> results) {
+    private static final int SLOWEST_CLASSES = 10;
+
+    /**
+     * Prints the report, and exits with code 1 if the build must fail.
+     *
+     * @param arguments the checkout, the instant at which the build started, and whether tests may be skipped
+     */
+    public static void main(String[] arguments) throws IOException {
+        var report = new BuildReport(ClassResult.readAll(Path.of(arguments[0]), Instant.parse(arguments[1])));
+        boolean maySkip = Boolean.parseBoolean(arguments[2]);
+        report.lines(maySkip).forEach(System.out::println);
+        if (!report.passes(maySkip)) {
+            System.exit(1);
+        }
+    }
+
+    boolean passes(boolean maySkip) {
+        return failures().isEmpty() && (maySkip || skips().isEmpty());
+    }
+
+    List<String> lines(boolean maySkip) {
+        var lines = new ArrayList<String>();
+        if (results.isEmpty()) {
+            return lines;
+        }
+        lines.add("The slowest test classes:");
+        results.stream()
+                .sorted(Comparator.comparingDouble(ClassResult::seconds).reversed())
+                .limit(SLOWEST_CLASSES)
+                .forEach(result -> lines.add(String.format(Locale.ROOT, "%7.1f s  %s", result.seconds(), result.name())));
+        skips().stream()
+                .collect(groupingBy(Skip::reason, TreeMap::new, groupingBy(Skip::testClass, TreeMap::new, counting())))
+                .forEach((reason, classes) -> {
+                    lines.add("Skipped: " + reason);
+                    classes.forEach((name, count) -> lines.add(String.format(Locale.ROOT, "%7d in %s", count, name)));
+                });
+        failures().forEach(test -> lines.add("Failed: " + test));
+        int failed = failures().size();
+        int skipped = skips().size();
+        int passed = results.stream().mapToInt(ClassResult::tests).sum() - failed - skipped;
+        lines.add(passed + " passed, " + failed + " failed, " + skipped + " skipped");
+        if (!maySkip && skipped > 0) {
+            lines.add("This build allows no skipped tests. Follow the advice above, or add -Dgyre.maySkip=true.");
+        }
+        return lines;
+    }
+
+    private List<Skip> skips() {
+        return results.stream().flatMap(result -> result.skips().stream()).toList();
+    }
+
+    private List<String> failures() {
+        return results.stream().flatMap(result -> result.failures().stream()).toList();
+    }
+}

@@ -1,0 +1,74 @@
+package dev.gyre.testsupport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BuildReportTest {
+    private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
+
+    @TempDir
+    private Path checkout = Path.of("");
+
+    private void write(String module, String name, Instant time, String... outcomes) throws IOException {
+        var xml = new StringBuilder("<testsuite name='%s' time='%d.0'>".formatted(name, outcomes.length));
+        for (var outcome : outcomes) {
+            xml.append("<testcase name='works' classname='%s'>%s</testcase>".formatted(name, outcome));
+        }
+        var folder = Files.createDirectories(checkout.resolve(module).resolve("target/surefire-reports"));
+        var file = Files.writeString(folder.resolve("TEST-" + name + ".xml"), xml + "</testsuite>");
+        Files.setLastModifiedTime(file, FileTime.from(time));
+    }
+
+    private BuildReport report() throws IOException {
+        return new BuildReport(ClassResult.readAll(checkout, START));
+    }
+
+    @Test
+    void skipsAreGroupedByReasonAndFailOnlyAStrictBuild() throws IOException {
+        write("core", "ATest", START, "", "<skipped message='install minio'/>");
+        write(
+                "connectors/s3",
+                "BTest",
+                START,
+                "",
+                "<skipped>org.opentest4j.TestAbortedException: install minio\n\tat BTest</skipped>",
+                "<skipped message='Assumption failed: install minio'/>");
+
+        assertThat(report().lines(true))
+                .containsExactly(
+                        "The slowest test classes:",
+                        "    3.0 s  BTest",
+                        "    2.0 s  ATest",
+                        "Skipped: install minio",
+                        "      1 in ATest",
+                        "      2 in BTest",
+                        "2 passed, 0 failed, 3 skipped");
+        assertThat(report().passes(true)).isTrue();
+        assertThat(report().passes(false)).isFalse();
+    }
+
+    @Test
+    void failuresAndErrorsFailEveryBuild() throws IOException {
+        write("core", "ATest", START, "<failure/>");
+        write("core", "BTest", START, "<error/>");
+
+        assertThat(report().lines(true))
+                .endsWith("Failed: ATest#works", "Failed: BTest#works", "0 passed, 2 failed, 0 skipped");
+        assertThat(report().passes(true)).isFalse();
+    }
+
+    @Test
+    void resultsOfAnEarlierBuildAreIgnored() throws IOException {
+        write("core", "ATest", START.minusSeconds(1), "<failure/>");
+
+        assertThat(report().lines(false)).isEmpty();
+        assertThat(report().passes(false)).isTrue();
+    }
+}

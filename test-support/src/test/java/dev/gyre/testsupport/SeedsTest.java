@@ -1,0 +1,62 @@
+package dev.gyre.testsupport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class SeedsTest {
+    @Test
+    void pinnedSeedsRunFirstAndOnce() {
+        assertThat(Seeds.select(3, null).pinned(2452, 2).list()).containsExactly(2452L, 2L, 1L, 3L);
+    }
+
+    @Test
+    void selectedSeedReplacesAllOthers() {
+        var seeds = Seeds.select(3, "147").pinned(2452);
+
+        assertThat(seeds.list()).containsExactly(147L);
+        assertThat(seeds.isReplay()).isTrue();
+        assertThat(Seeds.select(1, null).isReplay()).isFalse();
+    }
+
+    @Test
+    void selectedRangeIncludesBothEnds() {
+        assertThat(Seeds.select(1, "7..9").list()).containsExactly(7L, 8L, 9L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "SEED", "9..7", "1-5", "0..9999999999"})
+    void invalidSelectionIsRefused(String selection) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Seeds.select(1, selection))
+                .withMessageStartingWith("-Dgyre.seed is \"" + selection + "\"; set it to");
+    }
+
+    @Test
+    void parallelSweepRunsEachSeedOnce() {
+        var seeds = Seeds.select(500, null).pinned(900);
+        var run = new ConcurrentLinkedQueue<Long>();
+
+        seeds.forEachInParallel(run::add);
+
+        assertThat(run).containsExactlyInAnyOrderElementsOf(seeds.list());
+    }
+
+    @Test
+    void earliestFailureIsReportedWithItsCommand() {
+        assertThatThrownBy(() -> Seeds.select(500, null).forEachInParallel(seed -> {
+                    if (seed >= 40) {
+                        throw new IllegalStateException("broken at " + seed);
+                    }
+                }))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageStartingWith("seed 40 failed. Replay it with: mvn test -pl test-support -am"
+                        + " -Dtest='SeedsTest#earliestFailureIsReportedWithItsCommand' -Dgyre.seed=40")
+                .hasRootCauseMessage("broken at 40");
+    }
+}
