@@ -18,14 +18,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks the documentation as far as a build can: its code is compiled, its links resolve, and the names that it
- * mentions exist.
+ * Checks the documentation as far as a build can: its code is compiled, its links resolve, the names that it
+ * mentions exist, and its version is the current one.
  *
  * <p>A block of Java in a page names the source file that contains its lines. An example in Javadoc may come from any
  * source file. In both, a line {@code // …} stands for omitted lines.
  */
 class DocumentsTest {
     private static final String README = "README.org";
+    private static final String INDEX = "docs/README.md";
     private static final String LEFT_OUT = "// …";
 
     /**
@@ -53,10 +54,35 @@ class DocumentsTest {
 
     private static final Pattern WORD = Pattern.compile("\\w+");
 
-    private static List<Path> pages() throws IOException {
-        try (var files = Files.walk(Project.file("docs"))) {
+    /** Matches what a reader does not see: comments, and the targets of links. */
+    private static final Pattern HIDDEN = Pattern.compile("<!--.*?-->|]\\([^)]*\\)");
+
+    /** Matches the name of a test class, but not an annotation such as {@code @SimulationTest}. */
+    private static final Pattern TEST_CLASS = Pattern.compile("(?<!@)\\b[A-Z]\\w+Test\\b");
+
+    private static final Pattern REVISION = Pattern.compile("<revision>(.+)</revision>");
+
+    /**
+     * Matches a version of Gyre where a build or a deployment uses it. Prose is exempt, because it may name an earlier
+     * release.
+     */
+    private static final Pattern VERSION = Pattern.compile(
+            "(?:<artifactId>gyre-[\\w-]+</artifactId>\\s*<version>" // Maven
+                    + "|<gyre\\.version>"
+                    + "|dev\\.gyre:gyre-[\\w-]+:" // Gradle
+                    + "|\\bgyre-[a-z][a-z0-9-]*[:-]|/kv:" // jars and images
+                    + "|^(?:version|appVersion): \"?)" // Helm
+                    + "(\\d+\\.\\d+\\.\\d+(?:-SNAPSHOT)?)",
+            Pattern.MULTILINE);
+
+    private static List<Path> filesIn(String path) throws IOException {
+        try (var files = Files.walk(Project.file(path))) {
             return files.filter(Files::isRegularFile).sorted().toList();
         }
+    }
+
+    private static List<Path> pages() throws IOException {
+        return filesIn("docs");
     }
 
     private static List<Path> documents() throws IOException {
@@ -131,9 +157,80 @@ class DocumentsTest {
     }
 
     @Test
-    void readmeLinksToEveryPage() throws IOException {
-        var readme = Files.readString(Project.file(README));
-        assertThat(pages()).map(Project::name).allMatch(page -> readme.contains("[[file:" + page + "]"));
+    void indexLinksToEveryPage() throws IOException {
+        var index = Project.file(INDEX);
+        var linked = MARKDOWN_LINK
+                .matcher(Files.readString(index))
+                .results()
+                .map(link -> Project.name(index.resolveSibling(link.group(1))))
+                .toList();
+        assertThat(pages())
+                .map(Project::name)
+                .filteredOn(page -> !page.equals(INDEX) && !linked.contains(page))
+                .as("pages that %s does not list", INDEX)
+                .isEmpty();
+    }
+
+    @Test
+    void pagesForUsersNameNoTestClasses() throws IOException {
+        List<String> named = new ArrayList<>();
+        for (var page : pages()) {
+            if (!page.startsWith(Project.file("docs/design"))) {
+                TEST_CLASS
+                        .matcher(HIDDEN.matcher(Files.readString(page)).replaceAll(""))
+                        .results()
+                        .forEach(name -> named.add(Project.name(page) + ": " + name.group()));
+            }
+        }
+        assertThat(named).isEmpty();
+    }
+
+    /** Returns the files that are not built with the root pom, and so have to spell out its version. */
+    private static List<Path> filesWithVersions() throws IOException {
+        var files = new ArrayList<>(documents());
+        files.remove(Project.file("docs/upgrading.md")); // names the jars of earlier releases
+        for (var path : List.of(
+                "connectors/jdbc/README.org",
+                "connectors/kubernetes/Containerfile",
+                "connectors/kubernetes/chart",
+                "connectors/orders/README.org",
+                "examples/deploy",
+                "examples/spring-scheduler/README.md",
+                "examples/spring-scheduler/pom.xml")) {
+            files.addAll(filesIn(path));
+        }
+        return files;
+    }
+
+    @Test
+    void versionsEqualTheRevisionOfTheRootPom() throws IOException {
+        var revision = REVISION.matcher(Files.readString(Project.file("pom.xml")))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+        Set<String> checked = new TreeSet<>();
+        List<String> outdated = new ArrayList<>();
+        for (var file : filesWithVersions()) {
+            for (var version : VERSION.matcher(Files.readString(file)).results().toList()) {
+                checked.add(Project.name(file));
+                if (!version.group(1).equals(revision)) {
+                    outdated.add(Project.name(file) + ": " + version.group());
+                }
+            }
+        }
+        assertThat(outdated).as("versions other than %s", revision).isEmpty();
+        assertThat(checked)
+                .as("files in which a version was recognized")
+                .contains(
+                        README,
+                        "docs/guide/project-setup.md",
+                        "connectors/kubernetes/Containerfile",
+                        "connectors/kubernetes/chart/Chart.yaml",
+                        "connectors/kubernetes/chart/values.yaml",
+                        "examples/deploy/Containerfile",
+                        "examples/deploy/kubernetes.yaml",
+                        "examples/spring-scheduler/pom.xml");
     }
 
     /** Returns the fragment by which a rendered Markdown page links to a heading. */
