@@ -54,8 +54,8 @@ class DocumentsTest {
 
     private static final Pattern WORD = Pattern.compile("\\w+");
 
-    /** Matches what a reader does not see: comments, and the targets of links. */
-    private static final Pattern HIDDEN = Pattern.compile("<!--.*?-->|]\\([^)]*\\)");
+    /** Matches comments, the targets of links, and blocks of Java, which are quoted from tests. */
+    private static final Pattern NOT_PROSE = Pattern.compile("<!--.*?-->|]\\([^)]*\\)|```java.*?```", Pattern.DOTALL);
 
     /** Matches the name of a test class, but not an annotation such as {@code @SimulationTest}. */
     private static final Pattern TEST_CLASS = Pattern.compile("(?<!@)\\b[A-Z]\\w+Test\\b");
@@ -176,8 +176,9 @@ class DocumentsTest {
         List<String> named = new ArrayList<>();
         for (var page : pages()) {
             if (!page.startsWith(Project.file("docs/design"))) {
+                var prose = NOT_PROSE.matcher(Files.readString(page)).replaceAll("");
                 TEST_CLASS
-                        .matcher(HIDDEN.matcher(Files.readString(page)).replaceAll(""))
+                        .matcher(prose)
                         .results()
                         .forEach(name -> named.add(Project.name(page) + ": " + name.group()));
             }
