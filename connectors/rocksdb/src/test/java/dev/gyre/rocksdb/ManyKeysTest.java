@@ -46,7 +46,7 @@ class ManyKeysTest {
         var log = folder.resolve("log");
         var process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx104m",
+                        "-Xmx56m",
                         "-XX:+ExitOnOutOfMemoryError",
                         "--enable-native-access=ALL-UNNAMED",
                         "-cp",
