@@ -1,5 +1,6 @@
 package dev.gyre.junit;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationFailure;
 import java.io.IOException;
@@ -18,7 +19,10 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * The JUnit extension behind {@link SimulationTest}. It supplies the {@link Simulation} parameter with the test's
  * seeds, saves a failing seed so that it runs first the next time, and fails a test that has run no seed.
  * The annotation registers it, so tests need not refer to this class.
+ *
+ * @hidden
  */
+@Internal
 public final class SimulationExtension implements ParameterResolver, AfterTestExecutionCallback {
     /** The folder for failing seeds, relative to the working directory. */
     static final String FOLDER = ".gyre/failing-seeds";

@@ -1,5 +1,6 @@
 package dev.gyre.net;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
@@ -26,7 +27,10 @@ import org.slf4j.LoggerFactory;
  * Internal. The {@link NetworkHost} that {@link dev.gyre.core.host.Node#run Node.run} finds through
  * {@link java.util.ServiceLoader} when a process is started with {@code --listen}. It is public only for that purpose;
  * applications use {@code Node.run} or {@link NetNode}.
+ *
+ * @hidden
  */
+@Internal
 public final class NetHost implements NetworkHost {
     private static final int EXIT_MISUSE = 2;
     private static final String TRAINING_REQUESTS_PROPERTY = TRAINING_PROPERTY + ".requests";

@@ -1,5 +1,6 @@
 package dev.gyre.stream;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.FailedRecord;
@@ -384,7 +385,10 @@ public final class Job {
     /**
      * Returns the execution plan, which divides the graph into stages. It is meant for the runtime and its type is not
      * exported; applications use {@link #describe} or {@link #toSvg}.
+     *
+     * @hidden
      */
+    @Internal
     public Plan plan() {
         return plan;
     }

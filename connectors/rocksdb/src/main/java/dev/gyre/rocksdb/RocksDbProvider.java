@@ -1,10 +1,16 @@
 package dev.gyre.rocksdb;
 
+import dev.gyre.core.Internal;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.state.DiskState;
 import org.rocksdb.RocksDB;
 
-/** Internal. The service through which {@link dev.gyre.stream.StateStorage} finds this artifact. */
+/**
+ * Internal. The service through which {@link dev.gyre.stream.StateStorage} finds this artifact.
+ *
+ * @hidden
+ */
+@Internal
 public final class RocksDbProvider implements DiskState.Provider {
     /** Creates the provider; called by the service loader. */
     public RocksDbProvider() {}

@@ -1,6 +1,7 @@
 package dev.gyre.core.host;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
@@ -37,7 +38,10 @@ import org.slf4j.LoggerFactory;
  * so a later success would not mean that the data is durable.
  *
  * <p>This class may be used only on the node's thread. The syncs themselves run on an executor that the host chooses.
+ *
+ * @hidden
  */
+@Internal
 public final class DirectoryStorage implements Storage, AutoCloseable {
     /** The lock file. Its leading dot keeps it from colliding with a file of the node. */
     private static final String LOCK = ".lock";

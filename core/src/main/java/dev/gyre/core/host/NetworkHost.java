@@ -1,5 +1,6 @@
 package dev.gyre.core.host;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.ServiceFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,10 @@ import java.util.stream.Collectors;
 /**
  * The service provider interface through which {@link Node#run} starts a node on the network. The artifact
  * {@code gyre-net} implements it. Applications do not need to implement or call it.
+ *
+ * @hidden
  */
+@Internal
 public interface NetworkHost {
     /** The flag that sets the address to listen on, and thereby selects the network host. */
     String LISTEN = "--listen";

@@ -1,5 +1,6 @@
 package dev.gyre.core.json;
 
+import dev.gyre.core.Internal;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -23,7 +24,10 @@ import org.jspecify.annotations.Nullable;
  * original.
  *
  * <p>This class is thread-safe, but the original must not change while an image is being taken.
+ *
+ * @hidden
  */
+@Internal
 public final class StateImage {
     private final @Nullable Object root;
     private final int size;

@@ -9,6 +9,5 @@
  *
  * <p>{@link dev.gyre.core.json.JsonRecords} encodes values such as commands. {@link dev.gyre.core.json.StateCodec}
  * encodes the state of a state machine and verifies that it can be restored exactly.
- * {@link dev.gyre.core.json.StateImage} compares two states.
  */
 package dev.gyre.core.json;

@@ -1,5 +1,7 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
+
 /**
  * An item received on a channel. After polling it, call {@link Links#consumed} once its memory is free.
  *
@@ -10,7 +12,9 @@ package dev.gyre.core.link;
  * @param stamp the stamp with which it was sent
  * @param bytes the credit that it occupies
  * @param body the data, control payload or barrier
+ * @hidden
  */
+@Internal
 public record Arrival<P>(
         String peer, long incarnation, String channel, Stamp stamp, int bytes, LinkFrame.Body<P> body) {
     /** Returns whether this is a data item. */

@@ -1,5 +1,6 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
 import java.util.Collection;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -8,7 +9,10 @@ import java.util.TreeSet;
  * A tracker that detects when the barrier of a snapshot has arrived from every input. Snapshots are identified by epoch
  * and number, and are tracked independently. Only barriers from the latest incarnation of an input count. At most 64
  * snapshots are remembered, and barriers of older ones are ignored. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class BarrierAlignment {
     /** The number of pending and completed snapshots to remember. Usually only one is in progress. */
     private static final int MAX_KNOWN = 64;

@@ -1,5 +1,7 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
+
 /**
  * The identity of a connection, which every frame carries so that frames of old connections can be ignored.
  *
@@ -8,7 +10,9 @@ package dev.gyre.core.link;
  *     known yet
  * @param generation the number of this connection among those that the sender's incarnation has made to the peer,
  *     starting at 1
+ * @hidden
  */
+@Internal
 public record Connection(long senderIncarnation, long receiverIncarnation, long generation) {
     /**
      * Creates a connection identity.

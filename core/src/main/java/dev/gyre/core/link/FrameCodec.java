@@ -1,5 +1,6 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.link.LinkFrame.Body;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
@@ -25,7 +26,9 @@ import java.util.zip.CRC32C;
  * codec is.
  *
  * @param <P> the payload type
+ * @hidden
  */
+@Internal
 public final class FrameCodec<P> {
     /** The size of the length and the checksum. */
     static final int HEADER_BYTES = 8;

@@ -1,5 +1,6 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -13,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * that connection itself. This class is not thread-safe.
  *
  * @param <P> the payload type
+ * @hidden
  */
+@Internal
 public final class FrameReader<P> {
     private final FrameCodec<P> codec;
     private final boolean isAccepted;

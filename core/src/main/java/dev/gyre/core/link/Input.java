@@ -1,10 +1,14 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
+
 /**
  * An input to {@link Links#step}.
  *
  * @param <P> the payload type
+ * @hidden
  */
+@Internal
 public sealed interface Input<P> {
     /**
      * The arrival of a frame.

@@ -1,6 +1,13 @@
 package dev.gyre.core.link;
 
-/** A notification from {@link Links} to its caller, delivered in {@link Output#events}. */
+import dev.gyre.core.Internal;
+
+/**
+ * A notification from {@link Links} to its caller, delivered in {@link Output#events}.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface LinkEvent {
     /** Returns the peer that this event concerns. */
     String peer();

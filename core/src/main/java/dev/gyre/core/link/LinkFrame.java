@@ -1,5 +1,6 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,10 +11,20 @@ import java.util.Optional;
  * @param <P> the payload type
  */
 public sealed interface LinkFrame<P> {
-    /** Returns the connection that this frame belongs to. */
+    /**
+     * Returns the connection that this frame belongs to.
+     *
+     * @hidden
+     */
+    @Internal
     Connection connection();
 
-    /** Returns whether this frame travels from the sender to the receiver. */
+    /**
+     * Returns whether this frame travels from the sender to the receiver.
+     *
+     * @hidden
+     */
+    @Internal
     default boolean isToReceiver() {
         return switch (this) {
             case Hello<P> hello -> true;
@@ -35,7 +46,9 @@ public sealed interface LinkFrame<P> {
      * @param from the name of the sender
      * @param to the name of the intended receiver
      * @param sizes the sender's limits, which must not exceed the receiver's
+     * @hidden
      */
+    @Internal
     record Hello<P>(Connection connection, int protocol, String from, String to, Sizes sizes) implements LinkFrame<P> {}
 
     /**
@@ -53,7 +66,9 @@ public sealed interface LinkFrame<P> {
      *
      * @param connection the accepted connection, with the receiver's incarnation
      * @param next the sequence number from which the sender must resume; at least 1
+     * @hidden
      */
+    @Internal
     record Welcome<P>(Connection connection, long next) implements LinkFrame<P> {}
 
     /**
@@ -66,7 +81,9 @@ public sealed interface LinkFrame<P> {
      * @param bytes the credit that it uses, including the overhead
      * @param schema the channel's schema; present in the channel's first data item on each connection
      * @param body the content
+     * @hidden
      */
+    @Internal
     record Item<P>(
             Connection connection,
             long sequence,
@@ -81,7 +98,9 @@ public sealed interface LinkFrame<P> {
      * The content of an {@link Item}.
      *
      * @param <P> the payload type
+     * @hidden
      */
+    @Internal
     sealed interface Body<P> {
         /**
          * Records, which use the channel's data credit.
@@ -116,7 +135,9 @@ public sealed interface LinkFrame<P> {
      * @param fence the oldest stamp that the receiver accepts
      * @param refused the total number of items refused in this session
      * @param credits the credit of some or all channels
+     * @hidden
      */
+    @Internal
     record Ack<P>(Connection connection, long next, long gapEnd, Stamp fence, long refused, List<Credit> credits)
             implements LinkFrame<P> {}
 
@@ -127,7 +148,9 @@ public sealed interface LinkFrame<P> {
      * @param channel the name of the channel
      * @param dataBytes the total bytes of data that may be sent
      * @param controlBytes the total bytes of control items and barriers that may be sent
+     * @hidden
      */
+    @Internal
     record Credit(String channel, long dataBytes, long controlBytes) {}
 
     /**
@@ -135,7 +158,9 @@ public sealed interface LinkFrame<P> {
      *
      * @param connection the connection on which it is sent
      * @param next the sequence number of the sender's next new item, which reveals lost items at the tail
+     * @hidden
      */
+    @Internal
     record Ping<P>(Connection connection, long next) implements LinkFrame<P> {}
 
     /**
@@ -143,7 +168,9 @@ public sealed interface LinkFrame<P> {
      *
      * @param connection the connection to close
      * @param last the sequence number of the last item
+     * @hidden
      */
+    @Internal
     record Close<P>(Connection connection, long last) implements LinkFrame<P> {}
 
     /**
@@ -151,7 +178,9 @@ public sealed interface LinkFrame<P> {
      *
      * @param connection the closed connection
      * @param last the sequence number of the last item
+     * @hidden
      */
+    @Internal
     record Closed<P>(Connection connection, long last) implements LinkFrame<P> {}
 
     /**
@@ -159,6 +188,8 @@ public sealed interface LinkFrame<P> {
      *
      * @param connection the rejected connection
      * @param reason a description for logs
+     * @hidden
      */
+    @Internal
     record Refused<P>(Connection connection, String reason) implements LinkFrame<P> {}
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import dev.gyre.core.Internal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -19,9 +20,12 @@ import org.jspecify.annotations.Nullable;
  * A wrapper that lets a {@link LinkFrame} be a component of a node's message. Within a process the frame is passed by
  * reference. It is encoded only when a host serializes the message, as Base64 in text formats and as raw bytes in
  * binary ones, and is decoded when the receiver calls {@link #read}.
+ *
+ * @hidden
  */
 @JsonSerialize(using = LinkMessage.Writer.class)
 @JsonDeserialize(using = LinkMessage.Reader.class)
+@Internal
 public final class LinkMessage {
     private final @Nullable LinkFrame<?> frame;
     private final @Nullable FrameCodec<?> codec;

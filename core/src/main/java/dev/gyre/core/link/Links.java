@@ -1,5 +1,6 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,7 +29,9 @@ import java.util.random.RandomGenerator;
  * clock.
  *
  * @param <P> the payload type; a payload must not be modified after it is sent
+ * @hidden
  */
+@Internal
 public final class Links<P> {
     /** The version of the frame protocol. Both ends of a link must have the same one. */
     public static final int PROTOCOL = 1;

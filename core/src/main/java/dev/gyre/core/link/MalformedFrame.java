@@ -1,9 +1,14 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
+
 /**
  * Thrown when bytes are not a valid frame, or a frame is not allowed at its position. The connection that delivered it
  * must be closed.
+ *
+ * @hidden
  */
+@Internal
 public final class MalformedFrame extends Exception {
     private static final long serialVersionUID = 1L;
 

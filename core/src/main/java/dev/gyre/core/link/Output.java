@@ -1,5 +1,6 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 
 /**
@@ -11,7 +12,9 @@ import java.util.List;
  * @param frames the frames to send, in order; frames for a connection that is still being opened must be queued
  * @param disconnects the connections to close
  * @param events the notifications to handle
+ * @hidden
  */
+@Internal
 public record Output<P>(
         List<Connect> connects, List<Outgoing<P>> frames, List<Disconnect> disconnects, List<LinkEvent> events) {
     /**

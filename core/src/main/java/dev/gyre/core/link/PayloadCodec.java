@@ -1,12 +1,15 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
 import java.nio.ByteBuffer;
 
 /**
  * The binary encoding of the payloads that a link carries, used by {@link FrameCodec}.
  *
  * @param <P> the payload type
+ * @hidden
  */
+@Internal
 public interface PayloadCodec<P> {
     /** Encodes a payload. */
     byte[] encode(P payload);

@@ -1,5 +1,6 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 
 /**
@@ -7,7 +8,9 @@ import java.util.List;
  * results at both ends.
  *
  * @param <P> the payload type; a payload must not be modified after it is sent
+ * @hidden
  */
+@Internal
 public interface Payloads<P> {
     /** Returns the size of a payload in bytes, which determines the credit that it uses. It must not be negative. */
     int sizeBytes(P payload);

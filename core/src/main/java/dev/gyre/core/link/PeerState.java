@@ -1,5 +1,7 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
+
 /**
  * The state of the links to and from one peer at one moment.
  *
@@ -9,7 +11,9 @@ package dev.gyre.core.link;
  * @param retainedBytes the size of the items that were sent but not acknowledged
  * @param isHeard whether a frame has arrived on the incoming link within {@link LinkSettings#silenceNanos}
  * @param queuedBytes the size of the received items that have not been consumed, including out-of-order ones
+ * @hidden
  */
+@Internal
 public record PeerState(
         Sending sending, long peerIncarnation, long generation, long retainedBytes, boolean isHeard, long queuedBytes) {
     /** The state of an outgoing link. */

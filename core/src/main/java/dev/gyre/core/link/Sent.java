@@ -1,10 +1,14 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 
 /**
  * The immediate result of a send on {@link Links}. Unless it is {@link Accepted} or {@link Partly}, nothing was sent.
+ *
+ * @hidden
  */
+@Internal
 public sealed interface Sent {
     /** The item will arrive exactly once and in order, unless {@link LinkEvent.PeerRestarted} reports its loss. */
     record Accepted() implements Sent {}

@@ -1,8 +1,14 @@
 package dev.gyre.core.security;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.Principal;
 
-/** The result of checking credentials with an {@link Authenticator}. */
+/**
+ * The result of checking credentials with an {@link Authenticator}.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface Authentication {
     /**
      * The result for valid credentials, and for a client that has presented none. Acceptance alone therefore permits

@@ -1,5 +1,6 @@
 package dev.gyre.core.security;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.Principal;
 import dev.gyre.core.Role;
 import dev.gyre.core.security.Authentication.Accepted;
@@ -37,7 +38,10 @@ import javax.net.ssl.SSLSession;
  * <p>Each call checks whether the files have changed, and reads them again if so. If the new content is unusable, a
  * warning is logged and the previous content stays in effect. To notice revoked credentials on an open connection, a
  * server repeats the call periodically. This class is thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class Authenticator {
     /**
      * The authenticator of a server without client authentication. It accepts every client as anonymous and trusted.

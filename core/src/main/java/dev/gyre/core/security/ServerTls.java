@@ -1,5 +1,6 @@
 package dev.gyre.core.security;
 
+import dev.gyre.core.Internal;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -23,7 +24,10 @@ import javax.net.ssl.SSLContext;
  * <p>A certificate identifies either a node or a client, never both. It is a node's if an authority for nodes has
  * issued it, it has a DNS name, and its extended key usage allows {@code serverAuth}. If clients have an authority of
  * their own, no certificate from that authority is a node's.
+ *
+ * @hidden
  */
+@Internal
 public final class ServerTls {
     private final Reloading<Loaded> loaded;
     private final SSLContext serverContext;

@@ -1,16 +1,15 @@
 /**
  * TLS and authentication for Gyre's servers and their clients.
  *
- * <p>Most applications need only {@link dev.gyre.core.security.ClientCredentials}, which they pass to a client such as
+ * <p>Applications need only {@link dev.gyre.core.security.ClientCredentials}, which they pass to a client such as
  * {@code NetClient}:
  *
  * <pre>{@code
  * var credentials = ClientCredentials.NONE.trusting(caFile).withTokenFile(tokenFile);
  * }</pre>
  *
- * <p>{@link dev.gyre.core.security.ServerTls} and {@link dev.gyre.core.security.Authenticator} are the server's side. A
- * node creates them from its settings, so an application uses them directly only to secure a server of its own by the
- * same rules.
+ * <p>The internal classes {@code ServerTls} and {@code Authenticator} are the server's side. A node creates them from its
+ * settings.
  *
  * <p>All three classes read their files again when these change, so certificates and tokens can be replaced without a
  * restart. The manual describes the setup in {@code docs/security.md}.

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +16,10 @@ import java.util.stream.Collectors;
  *
  * <p>The JVM offers no way to refuse an exit. A shutdown hook therefore looks for a watched thread that is exiting
  * while it runs a node, reports it, and halts the JVM with another status. An exit from any other code is not affected.
+ *
+ * @hidden
  */
+@Internal
 public final class ExitGuard implements AutoCloseable {
     /** Holds one guard for each run that is in progress. */
     private static final Queue<ExitGuard> OPEN = new ConcurrentLinkedQueue<>();

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -20,7 +21,10 @@ import java.util.function.Function;
  * reply to a client or the failure of a node. Messages of the same type between the same two nodes are shown once, with
  * a count. The diagram has at most 20 messages, and always includes the one on which a node failed. Its last lines say
  * what was left out. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class MessageStory {
     /** Keeps the diagram within one screen. */
     private static final int HOPS_MAX = 20;

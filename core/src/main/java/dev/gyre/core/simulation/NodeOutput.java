@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.io.ByteArrayOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -16,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * <p>SLF4J has no means of intercepting a log, but the console backends write to these streams, so this covers their
  * lines too. Output of other threads, and of the calling thread while it runs no node, passes through unchanged.
  * Several threads may capture at the same time.
+ *
+ * @hidden
  */
+@Internal
 public final class NodeOutput implements AutoCloseable {
     /** Bounds the memory for a line. The rest of a longer line is dropped. */
     private static final int LINE_BYTES_MAX = 2000;

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -7,7 +8,10 @@ import java.util.function.Predicate;
 /**
  * Delta debugging, which shrinks a failure-inducing list by removing ever smaller chunks for as long as the failure
  * persists (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
+ *
+ * @hidden
  */
+@Internal
 public final class Reduction {
     private Reduction() {}
 

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.json.StateImage;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -9,7 +10,10 @@ import java.util.TreeMap;
 /**
  * Compares the states that the replicas of one run report for the same index of their log. The first replica to reach
  * an index provides the expected state. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class ReplicaComparison {
     /**
      * The number of values of a state that are copied per entry, on average. A smaller state is compared after every

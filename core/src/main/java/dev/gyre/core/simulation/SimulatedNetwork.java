@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -88,7 +89,9 @@ public final class SimulatedNetwork {
      * Creates a network without participants or faults.
      *
      * @param random determines latencies, losses and duplicates
+     * @hidden
      */
+    @Internal
     public SimulatedNetwork(Timeline timeline, Latency latency, RandomGenerator random, Observer observer) {
         this.timeline = timeline;
         this.latency = latency;
@@ -96,12 +99,22 @@ public final class SimulatedNetwork {
         this.observer = observer;
     }
 
-    /** Returns whether {@code id} denotes a client, which is the case if it starts with {@code c}. */
+    /**
+     * Returns whether {@code id} denotes a client, which is the case if it starts with {@code c}.
+     *
+     * @hidden
+     */
+    @Internal
     public static boolean isClient(String id) {
         return !id.isEmpty() && id.charAt(0) == 'c';
     }
 
-    /** Returns whether {@code id} has the form of a node id: it starts with {@code n} and a digit. */
+    /**
+     * Returns whether {@code id} has the form of a node id: it starts with {@code n} and a digit.
+     *
+     * @hidden
+     */
+    @Internal
     public static boolean isNode(String id) {
         return id.length() > 1 && id.charAt(0) == 'n' && Character.isDigit(id.charAt(1));
     }
@@ -109,7 +122,10 @@ public final class SimulatedNetwork {
     /**
      * Declares that {@code id} is a node regardless of its form, so that its messages are subject to loss and
      * duplication.
+     *
+     * @hidden
      */
+    @Internal
     public void nameNode(String id) {
         if (!isNode(id)) {
             otherNodes.add(id);
@@ -120,17 +136,32 @@ public final class SimulatedNetwork {
         return isNode(id) || otherNodes.contains(id);
     }
 
-    /** Adds a participant, or replaces the endpoint of an existing one. */
+    /**
+     * Adds a participant, or replaces the endpoint of an existing one.
+     *
+     * @hidden
+     */
+    @Internal
     public void attach(String id, Endpoint endpoint) {
         endpoints.put(id, endpoint);
     }
 
-    /** Removes a participant. Its id stays known, and messages to it are dropped. */
+    /**
+     * Removes a participant. Its id stays known, and messages to it are dropped.
+     *
+     * @hidden
+     */
+    @Internal
     public void detach(String id) {
         endpoints.put(id, new Detached(Optional.of(id + " is gone")));
     }
 
-    /** Returns whether {@code id} is or was a participant. */
+    /**
+     * Returns whether {@code id} is or was a participant.
+     *
+     * @hidden
+     */
+    @Internal
     public boolean knows(String id) {
         return endpoints.containsKey(id);
     }
@@ -140,7 +171,9 @@ public final class SimulatedNetwork {
      * delivery throws {@link IllegalStateException} if the payload has been modified in the meantime.
      *
      * @throws IllegalArgumentException if the destination is unknown
+     * @hidden
      */
+    @Internal
     public void send(Letter letter) {
         if (!knows(letter.dest())) {
             throw new IllegalArgumentException("unknown destination " + letter.dest() + "; the participants are "
@@ -220,7 +253,9 @@ public final class SimulatedNetwork {
      *
      * @param cause a label for {@link #mend}, such as {@code partition}; a link works again once all its causes are
      *     mended
+     * @hidden
      */
+    @Internal
     public void cut(String cause, String src, String dest) {
         cutsByReceiver
                 .computeIfAbsent(dest, absent -> new TreeMap<>())
@@ -228,7 +263,12 @@ public final class SimulatedNetwork {
                 .add(cause);
     }
 
-    /** Removes all cuts that were made with {@code cause}. */
+    /**
+     * Removes all cuts that were made with {@code cause}.
+     *
+     * @hidden
+     */
+    @Internal
     public void mend(String cause) {
         cutsByReceiver.values().forEach(sources -> {
             sources.values().forEach(causes -> causes.remove(cause));
@@ -237,7 +277,12 @@ public final class SimulatedNetwork {
         cutsByReceiver.values().removeIf(Map::isEmpty);
     }
 
-    /** Returns whether the link from {@code src} to {@code dest} is neither cut nor clogged. */
+    /**
+     * Returns whether the link from {@code src} to {@code dest} is neither cut nor clogged.
+     *
+     * @hidden
+     */
+    @Internal
     public boolean connects(String src, String dest) {
         return !cutsByReceiver.getOrDefault(dest, UNCUT).containsKey(src) && !clogged.containsKey(link(src, dest));
     }
@@ -245,7 +290,10 @@ public final class SimulatedNetwork {
     /**
      * Multiplies the latency from {@code src} to {@code dest} by {@code factor}. A factor of 1 restores the normal
      * latency.
+     *
+     * @hidden
      */
+    @Internal
     public void slow(String src, String dest, double factor) {
         if (factor == 1) {
             slowness.remove(link(src, dest));
@@ -254,17 +302,32 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** Returns the latency factor of the link from {@code src} to {@code dest}, which is 1 unless it was slowed. */
+    /**
+     * Returns the latency factor of the link from {@code src} to {@code dest}, which is 1 unless it was slowed.
+     *
+     * @hidden
+     */
+    @Internal
     public double slowness(String src, String dest) {
         return slowness.getOrDefault(link(src, dest), 1.0);
     }
 
-    /** Holds back the messages from {@code src} to {@code dest} until the link is unclogged. */
+    /**
+     * Holds back the messages from {@code src} to {@code dest} until the link is unclogged.
+     *
+     * @hidden
+     */
+    @Internal
     public void clog(String src, String dest) {
         clogged.computeIfAbsent(link(src, dest), absent -> new ArrayList<>());
     }
 
-    /** Unclogs a link and immediately delivers the messages that were held back. */
+    /**
+     * Unclogs a link and immediately delivers the messages that were held back.
+     *
+     * @hidden
+     */
+    @Internal
     public void unclog(String src, String dest) {
         var held = clogged.remove(link(src, dest));
         if (held != null) {
@@ -272,22 +335,42 @@ public final class SimulatedNetwork {
         }
     }
 
-    /** Sets the probability, from 0 to 1, that a message between nodes is lost. */
+    /**
+     * Sets the probability, from 0 to 1, that a message between nodes is lost.
+     *
+     * @hidden
+     */
+    @Internal
     public void lose(double probability) {
         loss = probability;
     }
 
-    /** Sets the probability, from 0 to 1, that a message between nodes is delivered twice. */
+    /**
+     * Sets the probability, from 0 to 1, that a message between nodes is delivered twice.
+     *
+     * @hidden
+     */
+    @Internal
     public void duplicate(double probability) {
         duplication = probability;
     }
 
-    /** Sets the latency of messages that are sent from now on. */
+    /**
+     * Sets the latency of messages that are sent from now on.
+     *
+     * @hidden
+     */
+    @Internal
     public void useLatency(Latency newLatency) {
         latency = newLatency;
     }
 
-    /** Repairs all cut, slow and clogged links. The probabilities of loss and duplication are not changed. */
+    /**
+     * Repairs all cut, slow and clogged links. The probabilities of loss and duplication are not changed.
+     *
+     * @hidden
+     */
+    @Internal
     public void heal() {
         cutsByReceiver.clear();
         slowness.clear();

@@ -2,6 +2,7 @@ package dev.gyre.core.simulation;
 
 import dev.gyre.core.Administration;
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Monitoring;
 import dev.gyre.core.Outcome;
@@ -32,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <M> the payload type of the service
  * @param <S> the signal type of the service
+ * @hidden
  */
+@Internal
 public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     /** The delay before background work runs, and again before its outcome reaches the node. */
     private static final Latency WORK = Latency.exponential(Duration.ofMillis(2));

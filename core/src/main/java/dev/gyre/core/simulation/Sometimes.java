@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -9,7 +10,10 @@ import java.util.TreeMap;
  * The results of {@linkplain SimulationRun#sometimes sometimes assertions}, each of which must hold in at least one run
  * of a sweep. This is a low-level class for custom test harnesses: keep one instance per run, and add them up in
  * another. It is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class Sometimes {
     /** Names are constants in the code, so more than this means that a name contains data. */
     private static final int NAMES_MAX = 10_000;

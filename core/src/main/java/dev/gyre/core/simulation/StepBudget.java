@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,7 +13,10 @@ import java.util.Optional;
  * <p>A step takes no virtual time, so messages or timers that cause each other without delay stop the clock. If they
  * have a delay but multiply, the clock advances ever more slowly until the memory is full. One limit covers both: it
  * applies to the steps at one instant, and to the steps that are waiting. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class StepBudget implements SimulatedNetwork.Observer {
     /** The default limit: far more than a burst of requests needs, and reached within seconds. */
     public static final int DEFAULT_STEPS = 1_000_000;

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.loop.TimerHeap;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -8,7 +9,10 @@ import java.util.OptionalLong;
  * A queue of actions in virtual time. Actions run in the order of their due times, and in the order of scheduling if
  * those are equal. Time advances only when the caller advances it: a simulation jumps from one action to the next,
  * while a real-time harness follows a clock. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class Timeline {
     private final TimerHeap<Due> queue = new TimerHeap<>();
     private long nowNanos;

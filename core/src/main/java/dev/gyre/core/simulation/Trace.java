@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -11,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The hash covers times, message ids and names, but not payloads; a {@link Transcript} covers those. It does
  * not use {@code hashCode}, so it is the same on every JDK.
+ *
+ * @hidden
  */
+@Internal
 public final class Trace implements SimulatedNetwork.Observer {
     private static final long MULTIPLIER = 0x9E3779B97F4A7C15L;
 

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * The events of a run with their contents, for finding the first difference between two runs of one seed. This is a
  * low-level class for custom test harnesses. Unlike a {@link Trace}, it covers payloads. Events are converted to text
  * only if they differ, so recording is cheap. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class Transcript implements SimulatedNetwork.Observer {
     /** Bounds memory. Later events are counted but not compared. */
     private static final int ENTRIES_MAX = 2_000_000;

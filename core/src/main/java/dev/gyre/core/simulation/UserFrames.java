@@ -1,10 +1,16 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Finds the part of a stack trace that belongs to the service or the test, for the report of a failure. */
+/**
+ * Finds the part of a stack trace that belongs to the service or the test, for the report of a failure.
+ *
+ * @hidden
+ */
+@Internal
 public final class UserFrames {
     /** Enough to see who called the failing method. The exception itself still has all frames. */
     private static final int FRAMES_MAX = 6;

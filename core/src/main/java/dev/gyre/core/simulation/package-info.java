@@ -79,11 +79,10 @@
  * var report = cluster.verify(7, nothingAcknowledgedIsLost);
  * }</pre>
  *
- * <h2>Low-level classes</h2>
+ * <h2>Internal classes</h2>
  *
- * <p>{@code Timeline}, {@code SimulatedNetwork}, {@code SimulatedNode}, {@code RandomStreams}, {@code Trace},
- * {@code MessageStory}, {@code ReplicaComparison} and {@code Reduction} are the parts from which a simulation is built.
- * They are public for custom test harnesses, such as Gyre's workbench. Ordinary tests do not need them.
+ * <p>{@code Timeline}, {@code SimulatedNode}, {@code Trace}, {@code MessageStory}, {@code ReplicaComparison} and
+ * {@code Reduction} are among the parts from which a simulation is built. They are public only for Gyre's workbench.
  *
  * <p>The classes in this package are not thread-safe, but independent runs may execute on different threads.
  */

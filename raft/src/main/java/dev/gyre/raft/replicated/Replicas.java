@@ -1,5 +1,6 @@
 package dev.gyre.raft.replicated;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import java.util.List;
@@ -8,8 +9,11 @@ import java.util.List;
  * The read-only status protocol of every {@link ReplicatedNode}, which the status page of a networked node displays. A
  * client with the read role sends {@code {"type":"raft_replica"}} for the status of one node, or
  * {@code {"type":"raft_replicas"}} for that of all members. {@link Admin.Status} returns more details about one node.
+ *
+ * @hidden
  */
 @Requires(Role.MEMBER)
+@Internal
 public sealed interface Replicas {
     /** Asks a node for its own status. The reply is a {@link RaftReplicaOk}. */
     @Requires(Role.READ)

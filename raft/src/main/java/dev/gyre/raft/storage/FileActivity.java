@@ -1,6 +1,7 @@
 package dev.gyre.raft.storage;
 
 import dev.gyre.core.FileWork;
+import dev.gyre.core.Internal;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
@@ -9,7 +10,10 @@ import java.nio.ByteBuffer;
 /**
  * Internal: the count of the fsyncs and background operations in progress on the files of one log. The files must not
  * be deleted or opened again before these have ended.
+ *
+ * @hidden
  */
+@Internal
 public final class FileActivity {
     private int operations;
 

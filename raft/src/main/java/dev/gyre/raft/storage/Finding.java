@@ -1,12 +1,16 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * An item that a {@link RaftLogReader} has found in the files of a log. File names include the prefix of the group, and
  * offsets are in bytes from the start of the file.
+ *
+ * @hidden
  */
+@Internal
 public sealed interface Finding {
     /** Returns the name of the file. */
     String file();

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
 import java.io.IOException;
@@ -19,7 +20,10 @@ import java.util.TreeMap;
  * readable even if the node deletes it.
  *
  * <p>The methods that would change a file throw {@link UnsupportedOperationException}. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class FolderFiles implements ReadOnly, AutoCloseable {
     private final Path folder;
     private final TreeMap<String, FileChannel> channels = new TreeMap<>();

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.raft.core.Position;
 
 /**
@@ -15,7 +16,9 @@ import dev.gyre.raft.core.Position;
  * @param learnsUpTo if the node has lost entries, the position up to which it may have acknowledged them; otherwise
  *     {@link Position#START}
  * @param forgottenTerm the last term in which the node may have cast a vote that it has lost, or 0
+ * @hidden
  */
+@Internal
 public record GroupIdentity(long number, boolean isCertain, Position learnsUpTo, long forgottenTerm) {
     /** The identity of a log that has none recorded. */
     public static final GroupIdentity NONE = new GroupIdentity(0, false, Position.START, 0);

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
@@ -36,7 +37,10 @@ import org.jspecify.annotations.Nullable;
  * deleted. Nothing of the group then remains that could be replayed into a later log of the same name.
  *
  * <p>All methods must be called on the node's thread.
+ *
+ * @hidden
  */
+@Internal
 public final class Journal {
     /** The size of a volume. Recovery reads one whole volume into memory at a time. */
     private static final int VOLUME_BYTES = 32 << 20;

@@ -1,11 +1,15 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import java.util.regex.Pattern;
 
 /**
  * Internal: recognizes the files of a log by their exact names. A service may keep files of its own in the same folder,
  * with similar names, and a log must never read or delete those.
+ *
+ * @hidden
  */
+@Internal
 public final class LogFileNames {
     private static final Pattern SEGMENT = Pattern.compile("log-[0-9]{19}");
     private static final Pattern SPARE = Pattern.compile("spare-log-[0-9]{19}");

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.Snapshot;
 
@@ -7,7 +8,9 @@ import dev.gyre.raft.core.Snapshot;
  * One change to a log, as a {@link RaftLogReader} finds it in a batch.
  *
  * @param <E> the type of the entries' values
+ * @hidden
  */
+@Internal
 public sealed interface LogRecord<E> {
     /**
      * The first record of each segment, which repeats the state of the log so that earlier segments can be deleted.

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -22,7 +23,9 @@ import java.util.Optional;
  * durable with the next {@link #sync}. All methods must be called on the node's thread.
  *
  * @param <E> the type of the entries' values
+ * @hidden
  */
+@Internal
 public interface LogStorage<E> {
     /**
      * Returns a promise of the state that was found when the log was opened. It completes when that state is durable

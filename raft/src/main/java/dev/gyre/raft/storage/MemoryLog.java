@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
@@ -24,7 +25,9 @@ import java.util.Map;
  * again.
  *
  * @param <E> the type of the entries' values
+ * @hidden
  */
+@Internal
 public final class MemoryLog<E> implements LogStorage<E> {
     private final PersistedState<E> initial;
     private final Map<Snapshot, byte[]> snapshots = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
@@ -40,7 +41,9 @@ import org.jspecify.annotations.Nullable;
  * <p>All methods must be called on the node's thread.
  *
  * @param <E> the type of the entries' values
+ * @hidden
  */
+@Internal
 public final class RaftLog<E> implements LogStorage<E> {
     private final Storage storage;
     private final RaftLogSettings settings;

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.StorageException;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +18,10 @@ import java.util.function.Consumer;
  *     new RaftLogPrinter(lines::add).print(reader, RaftLogPrinter.Selection.LAST);
  * }
  * }</pre>
+ *
+ * @hidden
  */
+@Internal
 public final class RaftLogPrinter {
     /** The maximum number of entries, and of batches, that one call prints. Select another range to see more. */
     public static final int MAX_LINES = 1000;

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.raft.core.Membership;
@@ -18,7 +19,10 @@ import java.util.regex.Pattern;
  *
  * <p>With {@link FolderFiles} as the storage, the node may be running. Every method reads the files again. This class
  * is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class RaftLogReader {
     /** Reads values of any size, because a log checks its codec's limit only when writing. */
     private static final EntryCodec<byte[]> BYTES = EntryCodec.bytes();

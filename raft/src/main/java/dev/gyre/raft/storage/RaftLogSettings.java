@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.raft.core.Membership;
 import java.nio.charset.StandardCharsets;
 
@@ -14,7 +15,9 @@ import java.nio.charset.StandardCharsets;
  * @param preallocatedBytes the maximum number of zeros that are written ahead in a segment, or 0 for none. An fsync is
  *     faster if it does not change the size of the file
  * @param bootstrap the founding members, used if there is no log yet, or {@link Membership#NONE} for a node that joins
+ * @hidden
  */
+@Internal
 public record RaftLogSettings(String owner, int segmentBytes, int preallocatedBytes, Membership bootstrap) {
     /** The default segment size, 16 MiB: small enough to read into memory, and large enough that new files are rare. */
     public static final int DEFAULT_SEGMENT_BYTES = 16 << 20;

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,7 +12,9 @@ import java.util.Optional;
  * @param revision orders the rosters of one term
  * @param membershipIndex the index of the membership that it describes
  * @param members the record of each member
+ * @hidden
  */
+@Internal
 public record Roster(long term, long revision, long membershipIndex, List<Member> members) {
     /** The roster of a log that has none. */
     public static final Roster NONE = new Roster(0, 0, 0, List.of());

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
@@ -17,7 +18,10 @@ import java.util.function.Supplier;
  * repeated.
  *
  * <p>The promises never fail. As with a failed fsync of a log, an error is thrown on the node's thread instead.
+ *
+ * @hidden
  */
+@Internal
 public final class StoredLogs {
     private static final String MARKER = "raft-deleted";
 

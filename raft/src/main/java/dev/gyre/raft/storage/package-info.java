@@ -5,20 +5,10 @@
  * <ul>
  *   <li>{@link dev.gyre.raft.storage.EntryCodec}, to encode entries in a format other than JSON;
  *   <li>{@link dev.gyre.raft.storage.SnapshotWriter} and {@link dev.gyre.raft.storage.SnapshotReader}, to stream large
- *       snapshots;
- *   <li>{@link dev.gyre.raft.storage.RaftLogReader}, {@link dev.gyre.raft.storage.RaftLogPrinter} and
- *       {@link dev.gyre.raft.storage.FolderFiles}, to inspect a log without changing it, as the command
- *       {@code raft-log} does.
+ *       snapshots.
  * </ul>
  *
- * <p>This prints the log of the group {@code raft} in a node's folder, even while the node is running:
- *
- * <pre>{@code
- * try (var files = new FolderFiles(folder)) {
- *     var reader = new RaftLogReader(files, "raft");
- *     new RaftLogPrinter(lines::add).print(reader, RaftLogPrinter.Selection.LAST);
- * }
- * }</pre>
+ * <p>To inspect a log without changing it, even while its node is running, use the command {@code raft-log}.
  *
  * <p>To read the implementation, start with {@link dev.gyre.raft.storage.RaftLog}, which stores the log of one group,
  * and then {@link dev.gyre.raft.storage.Journal}, which lets many groups share one fsync. {@code docs/formats.md}

@@ -1,9 +1,14 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.Internal;
+
 /**
  * Internal. A factory of writers and readers for batches in columnar form, which reuses scratch memory from one batch
  * to the next. Only one batch can be in progress at a time. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class ColumnCodec {
     private final Types types;
     private final ScratchColumns scratch = new ScratchColumns();

@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -9,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * Internal. Reads the columns of a batch in the order in which a {@link ColumnWriter} wrote them. Each method fills the
  * start of the given array with one element per row, and throws a {@link CodecException} if the bytes are not such a
  * column. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class ColumnReader {
     private final Types types;
     private final BytesIn in;

@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The bytes are meant for another process of the same job. Do not store them, because a later release may not read
  * them. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class ColumnWriter {
     private final Types types;
     private final BytesOut out;

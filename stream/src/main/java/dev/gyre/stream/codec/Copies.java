@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.Internal;
 import java.util.Optional;
 
 /**
@@ -10,7 +11,10 @@ import java.util.Optional;
  * registered type is copied with its content, by its {@linkplain Codec#copy codec} if it has one; a copied collection is
  * modifiable. Of the other objects, records are copied too, and so are those with a public {@code clone} method. The
  * methods are thread-safe as long as the value is not being modified.
+ *
+ * @hidden
  */
+@Internal
 public final class Copies {
     private Copies() {}
 

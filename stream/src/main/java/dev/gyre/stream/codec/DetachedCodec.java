@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.Internal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -9,7 +10,10 @@ import org.jspecify.annotations.Nullable;
  * codec refers to a type by its number in this process instead. Its bytes can be {@linkplain ValueWriter#append
  * appended} to any sequence in which those numbers have been {@linkplain #declareTypes declared}. This class is not
  * thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class DetachedCodec {
     private final Types types;
     private final String where;

@@ -7,13 +7,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
+import dev.gyre.core.Internal;
 import dev.gyre.core.codec.Json;
 import java.io.IOException;
 import java.time.ZoneId;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** Internal. The JSON form in which queries give keys and receive state. */
+/**
+ * Internal. The JSON form in which queries give keys and receive state.
+ *
+ * @hidden
+ */
+@Internal
 public final class StateJson {
     /** The mapper of messages, except that it includes all fields of a bean, as a snapshot does. Do not reconfigure it. */
     public static final ObjectMapper MAPPER =

@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.Internal;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -14,7 +15,9 @@ import java.util.stream.IntStream;
  *
  * @param members the components of a record in their order, the fields of a bean sorted by name, or the constants of an
  *     enum; empty for a class with a codec
+ * @hidden
  */
+@Internal
 public record TypeShape(Kind kind, List<Member> members) {
     /** The ways in which a registered type is serialized. */
     public enum Kind {

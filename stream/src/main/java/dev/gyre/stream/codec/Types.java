@@ -1,6 +1,7 @@
 package dev.gyre.stream.codec;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.core.Internal;
 import dev.gyre.stream.api.Change;
 import java.lang.reflect.Modifier;
 import java.time.ZoneId;
@@ -196,7 +197,12 @@ public final class Types {
         return registry.types();
     }
 
-    /** Internal. Returns the declarations of the registered types, by their names. */
+    /**
+     * Internal. Returns the declarations of the registered types, by their names.
+     *
+     * @hidden
+     */
+    @Internal
     public SortedMap<String, TypeShape> shapes() {
         var shapes = new TreeMap<String, TypeShape>();
         byName.forEach((name, form) -> shapes.put(name, TypeShape.of(form, this)));
@@ -207,7 +213,10 @@ public final class Types {
      * Internal. Passes the values that {@code value} directly contains to {@code action}, except for nulls. Each has a
      * label: the name of its component or field, {@code key} or {@code value} in a map or an entry, and otherwise
      * {@code element}. A JSON tree and a value with a codec have no parts.
+     *
+     * @hidden
      */
+    @Internal
     public void forEachPart(Object value, BiConsumer<String, Object> action) {
         BiConsumer<String, @Nullable Object> part = (label, content) -> {
             if (content != null) {

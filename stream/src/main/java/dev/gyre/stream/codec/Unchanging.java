@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.Internal;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
@@ -20,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * Internal. Decides whether values are deeply immutable: boxed primitives, strings, times, enums, and records of these.
  * A snapshot can capture immutable state by keeping references, whereas other state must be serialized before the next
  * record can modify it.
+ *
+ * @hidden
  */
+@Internal
 public final class Unchanging {
     static final Set<Class<?>> KNOWN = Set.of(
             Boolean.class,

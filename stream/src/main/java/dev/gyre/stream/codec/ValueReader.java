@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.Internal;
 import java.lang.reflect.Array;
 import java.lang.reflect.InvocationTargetException;
 import java.math.BigDecimal;
@@ -27,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Internal. Reads a sequence of values that a {@link ValueWriter} has written. Type names are looked up among the
  * registered types only. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class ValueReader {
     /** The most elements to allocate before reading them, because nested counts may all be forged. */
     private static final int MAX_INITIAL_CAPACITY = 64;

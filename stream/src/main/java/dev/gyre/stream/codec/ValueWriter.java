@@ -1,6 +1,7 @@
 package dev.gyre.stream.codec;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.core.Internal;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -20,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Internal. Serializes a sequence of values for a {@link ValueReader}. The name and shape of a registered type are
  * written only with its first value, so the sequence must be read from its beginning. This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class ValueWriter {
     private final Types types;
     private final String where;

@@ -1,11 +1,15 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.Optional;
 
 /**
  * Internal. A message in which a worker tells the {@link Coordinator} how its node differs from the job. It may be lost,
  * and is repeated with each heartbeat until the replicated state reflects it.
+ *
+ * @hidden
  */
+@Internal
 public sealed interface Announcement {
     /** Returns the worker's incarnation. */
     long incarnation();

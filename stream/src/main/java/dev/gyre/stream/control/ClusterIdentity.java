@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -11,7 +12,9 @@ import java.util.regex.Pattern;
  * @param id a random number in hexadecimal digits
  * @param lastUnnamedSnapshot the last snapshot that the cluster began under an earlier release, whose object names have
  *     no id; 0 if there is none
+ * @hidden
  */
+@Internal
 public record ClusterIdentity(String id, long lastUnnamedSnapshot) {
     /** The id precedes {@code -of-}, so that the cleanup of an earlier release does not recognize these objects. */
     private static final Pattern OBJECT = Pattern.compile("snapshot-([0-9]{1,18})(?:-by-([0-9a-f]+))?-of-.*");

@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -14,7 +15,9 @@ import java.util.TreeSet;
  * @param finished the partitions that were finished when the snapshot began, in ascending order
  * @param finishedSources the sources that had ended when the snapshot began, in ascending order; if these are all
  *     sources, this is the job's final snapshot
+ * @hidden
  */
+@Internal
 public record CommittedSnapshot(
         long snapshot,
         long generation,

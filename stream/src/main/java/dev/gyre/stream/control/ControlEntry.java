@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,7 +10,10 @@ import java.util.Optional;
  * hold. A duplicate or delayed proposal is therefore harmless.
  *
  * <p>Entries are stored as JSON, under the names of these records and their components.
+ *
+ * @hidden
  */
+@Internal
 public sealed interface ControlEntry {
     /**
      * Registers a new incarnation of a worker. If its previous one took part in the generation, the generation breaks.

@@ -1,6 +1,13 @@
 package dev.gyre.stream.control;
 
-/** Internal. An event that the enclosing service passes to {@link Coordinator#step}. */
+import dev.gyre.core.Internal;
+
+/**
+ * Internal. An event that the enclosing service passes to {@link Coordinator#step}.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface ControlInput {
     /** This node has become the leader of the control group. */
     record Leads() implements ControlInput {}

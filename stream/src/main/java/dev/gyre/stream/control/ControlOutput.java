@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +15,9 @@ import java.util.Optional;
  * @param notices messages to write to the node's log
  * @param wakeAt the time in nanoseconds at which to step the coordinator again, so that a periodic snapshot starts on
  *     time; or {@link Long#MAX_VALUE} if the next tick is soon enough
+ * @hidden
  */
+@Internal
 public record ControlOutput(
         Optional<ControlEntry> propose,
         boolean read,

@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -17,7 +18,9 @@ import java.util.Optional;
  * @param rescaleTimeout how long a rescale may take before a notice reports it; the rescale is not aborted
  * @param retryDelay the delay before a failed snapshot is retried, and the initial backoff between failing generations
  * @param maxSnapshots the number of committed snapshots to retain; at least 1
+ * @hidden
  */
+@Internal
 public record ControlSettings(
         int workersToBegin,
         Duration heartbeatTimeout,

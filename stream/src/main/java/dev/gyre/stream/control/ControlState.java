@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.exchange.Assignment;
 import java.util.Collection;
@@ -18,7 +19,10 @@ import java.util.TreeMap;
  * be requested again.
  *
  * <p>This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class ControlState {
     /**
      * The number of recent requests whose outcome is remembered, for deduplication. It exceeds the number that can wait

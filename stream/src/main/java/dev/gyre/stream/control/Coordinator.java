@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -22,7 +23,10 @@ import java.util.stream.Stream;
  * and such pipelines would occupy the JIT compiler for seconds.
  *
  * <p>This class is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class Coordinator {
     private final ControlState state;
     private final ControlSettings settings;

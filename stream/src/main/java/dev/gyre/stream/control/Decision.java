@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Rescale;
 import java.util.List;
@@ -8,7 +9,10 @@ import java.util.Optional;
 /**
  * Internal. An effect of applying a {@link ControlEntry}. Every node derives the same decisions in the same order, and
  * its worker acts on them.
+ *
+ * @hidden
  */
+@Internal
 public sealed interface Decision {
     /**
      * The entry requires no action: its preconditions did not hold, or it has changed only what does not concern

@@ -1,11 +1,15 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.Optional;
 
 /**
  * Internal. A check of the entries that a coordinator is about to propose, for decisions that must first be recorded
  * outside the log. Its methods are called on the leader, again and again until an entry has passed.
+ *
+ * @hidden
  */
+@Internal
 public interface EntryGate {
     /** The gate that lets everything pass. */
     EntryGate OPEN = new EntryGate() {};

@@ -1,11 +1,15 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 
 /**
  * Internal. A message in which a worker tells the {@link Coordinator} about its surroundings, so that these can be
  * compared with those of the other workers. Like a {@link Report}, it may be lost, and is repeated on request.
+ *
+ * @hidden
  */
+@Internal
 public sealed interface Observation {
     /**
      * The heartbeat of an incarnation that is not registered yet. A leader of an earlier release, which could not

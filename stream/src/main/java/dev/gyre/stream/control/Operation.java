@@ -1,9 +1,15 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
-/** Internal. A snapshot or a rescale that is in progress. A job has at most one at a time. */
+/**
+ * Internal. A snapshot or a rescale that is in progress. A job has at most one at a time.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface Operation {
     /** Returns the id of the user's request, or empty if the coordinator started the operation by itself. */
     Optional<String> request();

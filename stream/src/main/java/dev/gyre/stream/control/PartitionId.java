@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.Comparator;
 
 /**
@@ -7,7 +8,9 @@ import java.util.Comparator;
  *
  * @param source the name of the source
  * @param partition the name of the partition within that source
+ * @hidden
  */
+@Internal
 public record PartitionId(String source, String partition) implements Comparable<PartitionId> {
     private static final Comparator<PartitionId> ORDER =
             Comparator.comparing(PartitionId::source).thenComparing(PartitionId::partition);

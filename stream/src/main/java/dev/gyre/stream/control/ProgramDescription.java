@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -15,7 +16,9 @@ import java.util.SequencedMap;
  * @param groups the number of key groups
  * @param fingerprint a hash of all facts
  * @param facts the first facts, with long values abbreviated
+ * @hidden
  */
+@Internal
 public record ProgramDescription(int groups, String fingerprint, List<Fact> facts) {
     /** The most facts that are kept. With {@link #MAX_VALUE_CHARS}, this keeps a log entry far below its size limit. */
     private static final int MAX_FACTS = 400;

@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.Optional;
 
 /**
@@ -7,5 +8,7 @@ import java.util.Optional;
  *
  * @param program the fingerprint of the program
  * @param refusal why it may not, or empty if it may
+ * @hidden
  */
+@Internal
 public record ProgramVerdict(String program, Optional<String> refusal) {}

@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -7,7 +8,10 @@ import java.util.Optional;
  * Internal. A message from a worker to the {@link Coordinator}. Reports may be lost, delayed or duplicated, so a worker
  * repeats those that still hold when it receives a {@link Solicitation}. The coordinator ignores reports of any
  * generation but the current one.
+ *
+ * @hidden
  */
+@Internal
 public sealed interface Report {
     /**
      * A heartbeat. Every worker, including a spare one, sends several per heartbeat timeout.

@@ -1,12 +1,16 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 
 /**
  * Internal. A user's request to a job, which the methods of {@code LocalJob} and the admin messages create. A request
  * may be retried with the same id until it is answered, and is carried out at most once, as long as it is among the
  * last {@link ControlState#MAX_REQUESTS}.
+ *
+ * @hidden
  */
+@Internal
 public sealed interface Request {
     /** Returns the id of the request, which must be unique within the job. */
     String id();

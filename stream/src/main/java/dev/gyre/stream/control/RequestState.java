@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.Optional;
 
 /**
@@ -9,7 +10,9 @@ import java.util.Optional;
  * @param request the id of the request
  * @param status how far the request has progressed
  * @param detail the description of the result or the failure, for the user
+ * @hidden
  */
+@Internal
 public record RequestState(String request, Status status, String detail) {
     /** The progress of a request. */
     public enum Status {

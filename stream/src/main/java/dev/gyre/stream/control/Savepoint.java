@@ -1,11 +1,32 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
+
 /**
  * A self-contained copy of a committed snapshot, in a folder of its own. It belongs to the user: any number of jobs may
  * {@linkplain dev.gyre.stream.Job#startingFrom start from it}, and none deletes it.
  *
  * @param folder the absolute path of the folder, or the URL of a prefix in a bucket
  * @param groups the number of key groups of the job that took it, which a job that starts from it must have too
- * @param snapshot the manifest of the copied snapshot
+ * @param snapshot the manifest of the copied snapshot, which is internal
  */
-public record Savepoint(String folder, int groups, CommittedSnapshot snapshot) {}
+public record Savepoint(String folder, int groups, CommittedSnapshot snapshot) {
+    /**
+     * Creates a description of a savepoint.
+     *
+     * @hidden
+     */
+    @Internal
+    public Savepoint {}
+
+    /**
+     * Returns the manifest of the copied snapshot.
+     *
+     * @hidden
+     */
+    @Override
+    @Internal
+    public CommittedSnapshot snapshot() {
+        return snapshot;
+    }
+}

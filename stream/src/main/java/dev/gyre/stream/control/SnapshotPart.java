@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,7 +14,9 @@ import java.util.List;
  * @param checksum unused, and reported as 0; the object contains its own checksums
  * @param older the objects of earlier snapshots that hold its unchanged sections, and so must be kept as long as this
  *     part; at most {@link #OLDER_MAX}
+ * @hidden
  */
+@Internal
 public record SnapshotPart(int worker, String object, long bytes, long checksum, List<String> older) {
     /**
      * The most older objects to which a part may refer: enough that slowly changing state is rarely rewritten, and few

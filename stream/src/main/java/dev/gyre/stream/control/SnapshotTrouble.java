@@ -1,5 +1,7 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
+
 /**
  * Internal. A run of snapshots that have all been aborted since the last committed one. Applications see it as a notice
  * in the job's status.
@@ -7,7 +9,9 @@ package dev.gyre.stream.control;
  * @param since the id of the first aborted snapshot
  * @param failed the number of aborted snapshots, at least 1
  * @param reason why the latest one was aborted
+ * @hidden
  */
+@Internal
 public record SnapshotTrouble(long since, int failed, String reason) {
     /** Returns this run, extended by one more failure. */
     SnapshotTrouble again(String latest) {

@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 
 /**
@@ -8,5 +9,7 @@ import java.util.List;
  *
  * @param generation the current generation, whose reports are wanted
  * @param workers the workers to send it to
+ * @hidden
  */
+@Internal
 public record Solicitation(long generation, List<Integer> workers) {}

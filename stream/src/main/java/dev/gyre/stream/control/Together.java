@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.Optional;
 
 /**
@@ -8,5 +9,7 @@ import java.util.Optional;
  *
  * @param nodes the number of nodes, at least 1; workers with this or a higher number no longer exist
  * @param workers the number of workers to resume on, or empty to keep the previous number, up to {@code nodes}
+ * @hidden
  */
+@Internal
 public record Together(int nodes, Optional<Integer> workers) {}

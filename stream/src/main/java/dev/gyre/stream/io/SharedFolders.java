@@ -1,5 +1,6 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.Internal;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import java.nio.ByteBuffer;
@@ -15,7 +16,10 @@ import java.util.Optional;
  * Internal. The folders of {@link TextFiles} as one machine sees them, with which the nodes of a cluster check that they
  * share them. All methods of the returned objects block on file I/O, and throw a
  * {@link dev.gyre.core.StorageException} if it fails.
+ *
+ * @hidden
  */
+@Internal
 public final class SharedFolders {
     private SharedFolders() {}
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.codec.StateJson;
@@ -213,8 +214,10 @@ public final class Query<T> {
      *
      * @param actualKind as in {@link QueryMessage.JobQueryOk}
      * @throws RpcError if the state does not have the structure or the types that this query expects
+     * @hidden
      */
     @SuppressWarnings("unchecked") // checked as far as erasure allows
+    @Internal
     public QueryResult<T> resultOf(long snapshot, String actualKind, Optional<Object> value) {
         requireKind(actualKind);
         value.ifPresent(present -> {

@@ -1,6 +1,7 @@
 package dev.gyre.stream.snapshot;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
@@ -20,7 +21,10 @@ import java.util.function.Predicate;
  * could not tell a conflict from its own retry.
  *
  * <p>All methods must be called on the node's thread.
+ *
+ * @hidden
  */
+@Internal
 public final class BucketSnapshots implements SnapshotStore {
     /** S3 allows 10,000 parts of at least 5 MiB, so one worker's part of a snapshot may have 78 GiB. */
     private static final int PART_BYTES = 8 << 20;

@@ -1,6 +1,7 @@
 package dev.gyre.stream.snapshot;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
@@ -33,7 +34,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>This class is thread-safe, and gives each worker its own {@linkplain #store view}. All I/O for requests runs on
  * one background thread, which is started on demand.
+ *
+ * @hidden
  */
+@Internal
 public final class DirectorySnapshots implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(DirectorySnapshots.class);
 

@@ -1,6 +1,7 @@
 package dev.gyre.stream.snapshot;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
@@ -9,7 +10,10 @@ import java.util.function.Function;
 /**
  * Internal. A reader of a snapshot that was taken in one store, by a job that is now configured with another. The
  * snapshot is usually still in the first. It is in the second if the user has moved the files, or renamed the server.
+ *
+ * @hidden
  */
+@Internal
 public final class FallbackReader {
     private SnapshotStore preferred;
     private SnapshotStore other;

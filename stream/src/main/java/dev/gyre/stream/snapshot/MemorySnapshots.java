@@ -1,6 +1,7 @@
 package dev.gyre.stream.snapshot;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
@@ -15,7 +16,10 @@ import java.util.concurrent.Executor;
  * and so do tests and simulations. It survives the failure of a worker, but not the end of the process.
  *
  * <p>This class is thread-safe, and gives each worker its own {@linkplain #store view}.
+ *
+ * @hidden
  */
+@Internal
 public final class MemorySnapshots {
     /** The content of an object, with its checksums. */
     @SuppressWarnings("ArrayRecordComponent") // never compared

@@ -2,6 +2,7 @@ package dev.gyre.stream.snapshot;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
+import dev.gyre.core.Internal;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
@@ -144,12 +145,20 @@ public final class ReplicatedSnapshots implements SnapshotStore {
     /**
      * Returns a factory that embeds a replica of the store in each node, as the Raft group {@code snapshots}. All nodes
      * should use the same settings, but may differ while a change is rolled out.
+     *
+     * @hidden
      */
+    @Internal
     public static SnapshotStores stores(Settings settings) {
         return stores(settings, GROUP);
     }
 
-    /** Returns a factory like {@link #stores(Settings)}, for a Raft group with another name. */
+    /**
+     * Returns a factory like {@link #stores(Settings)}, for a Raft group with another name.
+     *
+     * @hidden
+     */
+    @Internal
     public static SnapshotStores stores(Settings settings, String group) {
         return new SnapshotStores() {
             @Override
@@ -224,7 +233,9 @@ public final class ReplicatedSnapshots implements SnapshotStore {
 
     // ---- requests
 
+    /** @hidden */
     @Override
+    @Internal
     public Promise<Stored> put(String name, List<ByteBuffer> content) {
         Storage.checkName(name);
         var put = new OngoingRaftLogUpload(this::propose, settings, name, content, number -> abandon(number, name));
@@ -240,35 +251,53 @@ public final class ReplicatedSnapshots implements SnapshotStore {
         return host.node.random().nextLong() | Long.MIN_VALUE;
     }
 
+    /** @hidden */
     @Override
+    @Internal
     public Promise<byte[]> get(String name) {
         return reading(() -> table.get(name));
     }
 
+    /** @hidden */
     @Override
+    @Internal
     public Promise<byte[]> read(String name, long offset, int length) {
         StoreOutcomeFactory.checkPart(offset, length);
         return reading(() -> table.read(name, offset, length));
     }
 
+    /** @hidden */
     @Override
+    @Internal
     public Promise<Deleted> delete(String name) {
         return host.node.guarded(propose(ticket -> new SnapshotStoreLogEntry.Delete(ticket, name))
                 .map(wasThere -> new Deleted(name, wasThere > 0)));
     }
 
+    /** @hidden */
     @Override
+    @Internal
     public Promise<List<String>> list() {
         return reading(() -> StoreOutcomeFactory.ok(table.names()));
     }
 
-    /** Returns true, because the Raft group belongs to the nodes of one job. */
+    /**
+     * Returns true, because the Raft group belongs to the nodes of one job.
+     *
+     * @hidden
+     */
     @Override
+    @Internal
     public boolean isOfOneJob() {
         return true;
     }
 
-    /** Deletes this replica with all its objects, because the job has moved its snapshots elsewhere. */
+    /**
+     * Deletes this replica with all its objects, because the job has moved its snapshots elsewhere.
+     *
+     * @hidden
+     */
+    @Internal
     public void dissolve() {
         isLeader = false;
         abandoned.clear();
@@ -277,7 +306,12 @@ public final class ReplicatedSnapshots implements SnapshotStore {
                 .whenDone(deleted -> log.debug("deletion of the group {}: {}", host.group, deleted));
     }
 
-    /** Returns the bytes that are charged against {@link Settings#maxBytes()} on this replica. */
+    /**
+     * Returns the bytes that are charged against {@link Settings#maxBytes()} on this replica.
+     *
+     * @hidden
+     */
+    @Internal
     public long size() {
         return table.counted();
     }

@@ -1,12 +1,16 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.core.Internal;
+
 /**
  * Internal. The identity of one piece of state in a snapshot. It does not mention a worker, so that a snapshot can be
  * restored on any number of them.
  *
  * @param operator the name of the operator, source or sink
  * @param group the key group, or {@link #NO_GROUP} for state without a key
+ * @hidden
  */
+@Internal
 public record Section(String operator, int group) {
     /** The group of state that has no key, such as source positions and committables. */
     public static final int NO_GROUP = -1;

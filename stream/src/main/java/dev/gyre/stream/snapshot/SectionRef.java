@@ -1,5 +1,7 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.core.Internal;
+
 /**
  * Internal. The location of a section's bytes, as listed in the index of a {@link SnapshotPart}.
  *
@@ -8,5 +10,7 @@ package dev.gyre.stream.snapshot;
  * @param offset the offset of the bytes in that object
  * @param length the number of bytes
  * @param crc the CRC-32C checksum of the bytes
+ * @hidden
  */
+@Internal
 public record SectionRef(Section section, String object, long offset, int length, int crc) {}

@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
@@ -17,7 +18,9 @@ import java.util.function.Function;
  * checksums, independently of the store. All methods must be called on the worker's thread.
  *
  * @see SnapshotPartWriter
+ * @hidden
  */
+@Internal
 public final class SnapshotPart {
     /** The number of bytes fetched from the end of an object, which usually include the whole index. */
     private static final int TAIL = 1 << 16;

@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.Storage;
 import dev.gyre.stream.codec.BytesOut;
 import java.nio.ByteBuffer;
@@ -17,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * between. An unchanged section is only {@linkplain #refer(SectionRef) referred to}. The bytes are kept in slices that
  * are never concatenated, and that can be {@linkplain #takeFull handed to the store} early. This class is not
  * thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class SnapshotPartWriter {
     /**
      * The size at which a slice is cut, after the current section. Small enough not to be a humongous object for G1.

@@ -1,6 +1,7 @@
 package dev.gyre.stream.snapshot;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
@@ -18,7 +19,10 @@ import java.util.List;
  * <p>A request whose outcome is {@linkplain dev.gyre.core.Outcome.Failed failed} had no effect. One whose outcome is
  * {@linkplain dev.gyre.core.Outcome.Unknown unknown} may have had one; the caller then treats the object as not stored,
  * and does not reuse its name. A store that is full fails with {@link ErrorCode#TEMPORARILY_UNAVAILABLE}.
+ *
+ * @hidden
  */
+@Internal
 public interface SnapshotStore {
     /** The error code of a read whose bytes differ from those that were written. */
     ErrorCode DAMAGED = new ErrorCode(1410);

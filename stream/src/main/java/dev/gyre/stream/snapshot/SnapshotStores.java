@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.NodeContext;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.core.Membership;
@@ -9,8 +10,11 @@ import java.util.Optional;
 /**
  * Internal. A factory of the {@link SnapshotStore} of each node of a job. A node calls it once, while it is being
  * constructed, so that the store can embed a service or a Raft group in the node.
+ *
+ * @hidden
  */
 @FunctionalInterface
+@Internal
 public interface SnapshotStores {
     /** Returns the store for the node that {@code home} describes. */
     SnapshotStore open(Home home);

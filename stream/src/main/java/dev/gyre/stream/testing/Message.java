@@ -1,5 +1,6 @@
 package dev.gyre.stream.testing;
 
+import dev.gyre.core.Internal;
 import dev.gyre.stream.exchange.Item;
 
 /**
@@ -20,7 +21,9 @@ public sealed interface Message {
      * A control item, such as a watermark, a barrier or the end of the input.
      *
      * @param item the item as it travels between workers
+     * @hidden
      */
+    @Internal
     record Control(Item.Control item) implements Message {}
 
     /** Returns a record that has no event time. */
