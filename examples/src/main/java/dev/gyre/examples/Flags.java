@@ -4,7 +4,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Function;
 
-/** A compatibility wrapper for {@link dev.gyre.core.host.Flags}. New programs should use that class directly. */
+/**
+ * A compatibility wrapper for {@link dev.gyre.core.host.Flags}.
+ *
+ * @deprecated Use {@link dev.gyre.core.host.Flags}.
+ */
+@Deprecated(since = "0.3.0")
 public final class Flags {
     private final dev.gyre.core.host.Flags flags;
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@SuppressWarnings("deprecation") // tests the wrapper
 final class FlagsTest {
     private static int port(String... args) {
         return Flags.read(flags -> flags.integer("--port", 80, 1, 99), args);

@@ -58,10 +58,12 @@ public record NetSettings(
     public static final Duration STOP_TIMEOUT = Duration.ofSeconds(8);
 
     /**
-     * Creates settings from all of their values. Prefer {@link #of} and the methods that change one value.
+     * Creates settings from all of their values.
      *
      * @throws IllegalArgumentException if the id of the node or of a peer is invalid, or the timeout is not positive
+     * @deprecated Use {@link #of} and the methods that return a modified copy.
      */
+    @Deprecated(since = "0.3.0")
     public NetSettings {
         checkId(nodeId);
         peers.keySet().forEach(NetSettings::checkId);

@@ -61,7 +61,13 @@ public record RaftOptions<E>(
         }
     }
 
-    /** Creates options that verify stored files at the default rate of 1 MiB per second. */
+    /**
+     * Creates options that verify stored files at the default rate of 1 MiB per second.
+     *
+     * @deprecated Use {@link #of(EntryCodec)} and the methods that return a modified copy.
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
     public RaftOptions(
             String group,
             EntryCodec<E> codec,
@@ -73,7 +79,13 @@ public record RaftOptions<E>(
         this(group, codec, members, settings, proposals, durability, isAdmitting, INSPECTED_BYTES_PER_SECOND);
     }
 
-    /** Creates options that verify stored files at the default rate, and are not {@linkplain #admitting admitting}. */
+    /**
+     * Creates options that verify stored files at the default rate, and are not {@linkplain #admitting admitting}.
+     *
+     * @deprecated Use {@link #of(EntryCodec)} and the methods that return a modified copy.
+     */
+    @Deprecated(since = "0.3.0")
+    @SuppressWarnings("InlineMeSuggester")
     public RaftOptions(
             String group,
             EntryCodec<E> codec,

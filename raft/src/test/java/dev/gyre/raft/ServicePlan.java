@@ -12,7 +12,6 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -143,12 +142,11 @@ record ServicePlan(
                 new Compaction(snapshotAfterBytes(), retainedBytes(), 16),
                 OptionalDouble.empty());
         EntryCodec<HostValue.HostPut> codec = isJson ? EntryCodec.json(HostValue.HostPut.class) : HostValue.BINARY;
-        return new RaftOptions<>(
-                group,
-                codec,
-                Optional.of(first.contains(node) ? Membership.of(first) : Membership.NONE),
-                settings,
-                new RaftOptions.Proposing(proposalTimeout, waitingMax, isForwarded),
-                new RaftOptions.Durability(true, segmentBytes, Duration.ofMillis(400)));
+        return RaftOptions.of(codec)
+                .named(group)
+                .members(first.contains(node) ? Membership.of(first) : Membership.NONE)
+                .settings(settings)
+                .proposals(new RaftOptions.Proposing(proposalTimeout, waitingMax, isForwarded))
+                .durability(new RaftOptions.Durability(true, segmentBytes, Duration.ofMillis(400)));
     }
 }

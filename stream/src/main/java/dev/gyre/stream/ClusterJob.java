@@ -157,7 +157,14 @@ public final class ClusterJob {
             ReplicatedSnapshots.Settings snapshots,
             Optional<Path> snapshotFolder,
             int restarts) {
-        /** Creates settings with the default of three restarts. */
+        /**
+         * Creates settings with the default of three restarts.
+         *
+         * @deprecated Use {@link #workers(int)} and the methods that return a modified copy, or the constructor that
+         *     takes all components.
+         */
+        @Deprecated(since = "0.3.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Settings(
                 int workers,
                 int controllers,
@@ -179,7 +186,14 @@ public final class ClusterJob {
                     JobSettings.RESTARTS);
         }
 
-        /** Creates settings with replicated snapshots and the default of three restarts. */
+        /**
+         * Creates settings with replicated snapshots and the default of three restarts.
+         *
+         * @deprecated Use {@link #workers(int)} and the methods that return a modified copy, or the constructor that
+         *     takes all components.
+         */
+        @Deprecated(since = "0.3.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Settings(
                 int workers,
                 int controllers,

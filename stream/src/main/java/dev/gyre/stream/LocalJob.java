@@ -187,7 +187,14 @@ public final class LocalJob implements AutoCloseable {
             }
         }
 
-        /** Creates settings with the default of three restarts. */
+        /**
+         * Creates settings with the default of three restarts.
+         *
+         * @deprecated Use {@link #workers(int)} and the methods that return a modified copy, or the constructor that
+         *     takes all components.
+         */
+        @Deprecated(since = "0.3.0")
+        @SuppressWarnings("InlineMeSuggester")
         public Settings(
                 int workers,
                 int maxWorkers,

@@ -147,7 +147,9 @@ class ClusterSnapshotsTest {
                 settings.heartbeatTimeout(),
                 settings.timing(),
                 settings.links(),
-                ReplicatedSnapshots.Settings.defaults().maxBytes(60_000));
+                ReplicatedSnapshots.Settings.defaults().maxBytes(60_000),
+                settings.snapshotFolder(),
+                settings.restarts());
         try (var host = start(id -> small)) {
             var status = await(host.client(JobControl.class), now -> hasNotice(now, "snapshots have been failing"));
             assertThat(status.phase()).isEqualTo("running");
@@ -168,7 +170,9 @@ class ClusterSnapshotsTest {
                 settings.heartbeatTimeout(),
                 settings.timing(),
                 settings.links(),
-                ReplicatedSnapshots.Settings.defaults().maxBytes(240_000));
+                ReplicatedSnapshots.Settings.defaults().maxBytes(240_000),
+                settings.snapshotFolder(),
+                settings.restarts());
         try (var host = start(id -> two)) {
             var status = await(host.client(JobControl.class), now -> now.snapshot() != null && now.snapshot() > 12);
             assertThat(status.notices()).isEmpty();

@@ -19,6 +19,7 @@ import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
@@ -49,7 +50,9 @@ class FlinkSavepointsTest {
             Duration.ofSeconds(10),
             Timing.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofMillis(200)),
             LinkSettings.defaults(),
-            ReplicatedSnapshots.Settings.defaults());
+            ReplicatedSnapshots.Settings.defaults(),
+            Optional.empty(),
+            3);
 
     private static FlinkCluster flink;
 

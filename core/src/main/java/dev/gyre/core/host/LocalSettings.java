@@ -39,7 +39,9 @@ public record LocalSettings(int inboxMessages, Duration spin, Optional<Path> fol
      * Creates settings.
      *
      * @throws IllegalArgumentException if {@code inboxMessages} or {@code spin} is out of range
+     * @deprecated Use {@link #defaults} and the methods that return a modified copy.
      */
+    @Deprecated(since = "0.3.0")
     public LocalSettings {
         if (inboxMessages < 2 || inboxMessages > MAX_INBOX_MESSAGES) {
             throw new IllegalArgumentException(

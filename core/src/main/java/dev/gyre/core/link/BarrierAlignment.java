@@ -11,8 +11,10 @@ import java.util.TreeSet;
  * snapshots are remembered, and barriers of older ones are ignored. This class is not thread-safe.
  *
  * @hidden
+ * @deprecated Use a job of {@code gyre-stream}, whose {@code Intake} aligns barriers.
  */
 @Internal
+@Deprecated(since = "0.3.0")
 public final class BarrierAlignment {
     /** The number of pending and completed snapshots to remember. Usually only one is in progress. */
     private static final int MAX_KNOWN = 64;

@@ -15,8 +15,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <P> the payload type
  * @hidden
+ * @deprecated Send each frame as a {@link LinkMessage}, which the host delimits.
  */
 @Internal
+@Deprecated(since = "0.3.0")
 public final class FrameReader<P> {
     private final FrameCodec<P> codec;
     private final boolean isAccepted;

@@ -162,12 +162,20 @@ public final class Links<P> {
     /**
      * Sends a snapshot barrier using the channel's control credit. If it is not accepted, the caller must retry it or
      * abandon the epoch.
+     *
+     * @deprecated Send the barrier as a payload, with {@link #trySendControl}.
      */
+    @Deprecated(since = "0.3.0")
     public Sent trySendBarrier(String peer, String channel, Stamp stamp, long snapshot, long nowNanos) {
         return outTo(peer, channel, stamp, nowNanos, window -> window.addBarrier(channel, stamp, snapshot));
     }
 
-    /** Sends a barrier to each of {@code peers} independently, and returns the result for each peer. */
+    /**
+     * Sends a barrier to each of {@code peers} independently, and returns the result for each peer.
+     *
+     * @deprecated Send the barrier as a payload, with {@link #trySendControl} for each peer.
+     */
+    @Deprecated(since = "0.3.0")
     public SortedMap<String, Sent> trySendBarriers(
             Collection<String> peers, String channel, Stamp stamp, long snapshot, long nowNanos) {
         var outcomes = new TreeMap<String, Sent>();
@@ -261,7 +269,12 @@ public final class Links<P> {
         return drain(name -> name.startsWith(prefix), arrival -> !arrival.isBarrier(), nowNanos);
     }
 
-    /** Removes, consumes and returns the barriers that are at the head of their channels. */
+    /**
+     * Removes, consumes and returns the barriers that are at the head of their channels.
+     *
+     * @deprecated Send barriers with {@link #trySendControl}, and receive them with {@link #poll}.
+     */
+    @Deprecated(since = "0.3.0")
     public List<Arrival<P>> drainBarriers(long nowNanos) {
         return drain(name -> true, Arrival::isBarrier, nowNanos);
     }

@@ -16,6 +16,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 /** A malformed frame closes its connection with a reason, and has no other effect. */
+@SuppressWarnings("deprecation") // tests FrameReader
 class FrameCodecTest {
     private static final FrameCodec<Load> CODEC = new FrameCodec<>(Load.CODEC, 700);
     private static final Connection CONNECTION = new Connection(3, 4, 5);

@@ -11,6 +11,7 @@ import java.util.TreeMap;
  * delayed. In stream mode, bytes arrive in order and in arbitrary pieces until the connection is cut, possibly within a
  * frame and without one end noticing.
  */
+@SuppressWarnings("deprecation") // reads frames with FrameReader
 final class LinkNetwork {
     /** The callbacks through which the network reaches the nodes. */
     interface Host {

@@ -10,6 +10,7 @@ import java.util.TreeMap;
  * One simulated run in which two or three nodes exchange data, control items and barriers over a {@link LinkNetwork}.
  * They restart, stall and raise fences. After the faults are healed, everything must have been delivered.
  */
+@SuppressWarnings("deprecation") // sends barriers
 final class LinkRun implements LinkNetwork.Host {
     private static final long MILLI = 1_000_000;
     private static final long FAULTS_END = 500 * MILLI;

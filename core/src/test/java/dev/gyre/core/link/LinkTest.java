@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * The guarantees of links, case by case. {@link LinkSweepTest} tests them under faults, and {@link FrameCodecTest}
  * tests the encoding.
  */
+@SuppressWarnings("deprecation") // tests barriers
 class LinkTest {
     private static final Stamp STAMP = new Stamp(1, 1);
     private final SmallNet net = new SmallNet();

@@ -8,9 +8,11 @@ import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.core.RaftSettings;
 
 /**
- * A compatibility wrapper for {@link dev.gyre.raft.replicated.ReplicatedNode}. New programs should extend that class
- * directly.
+ * A compatibility wrapper for {@link dev.gyre.raft.replicated.ReplicatedNode}.
+ *
+ * @deprecated Extend {@link dev.gyre.raft.replicated.ReplicatedNode}.
  */
+@Deprecated(since = "0.3.0")
 public class ReplicatedNode<M, S extends State<M>> implements Service<M, RaftEvent<Command<M>>> {
     private final dev.gyre.raft.replicated.ReplicatedNode<M, S> replica;
 

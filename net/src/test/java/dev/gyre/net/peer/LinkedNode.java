@@ -41,6 +41,7 @@ import org.awaitility.Awaitility;
  * A {@link NetNode} that carries {@link Links} of texts, as a job's node does. The first letter of a text is its
  * schema.
  */
+@SuppressWarnings("deprecation") // sends barriers
 final class LinkedNode implements AutoCloseable {
     static final Stamp STAMP = new Stamp(1, 1);
     static final int WINDOW_BYTES = 8_000;

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /**
  * The cases of {@code LinkTest} over real sockets. C13 is in {@code TlsTest}, C15 in {@code HostileConnectionsTest}.
  */
+@SuppressWarnings("deprecation") // tests barriers
 class LinksOverSocketsTest {
     private final LinkedNode one = new LinkedNode(NetSettings.of("n1"), 1);
     private final LinkedNode two = new LinkedNode(joining("n2"), 1);

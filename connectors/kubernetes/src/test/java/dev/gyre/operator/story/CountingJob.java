@@ -63,7 +63,9 @@ public final class CountingJob {
                 Duration.ofSeconds(4),
                 Timing.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofMillis(100)),
                 usual.links(),
-                usual.snapshots());
+                usual.snapshots(),
+                usual.snapshotFolder(),
+                usual.restarts());
         ClusterJob.run(node -> program.job(), settings, () -> 0);
     }
 
