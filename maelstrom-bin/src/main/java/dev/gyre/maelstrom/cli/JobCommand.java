@@ -44,7 +44,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
                 + " savepoint. To start an example job, run: rescaling --http 8080",
         sortOptions = false,
         mixinStandardHelpOptions = true,
-        version = "Gyre 0.3.0",
+        versionProvider = Version.OfJob.class,
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",

@@ -16,13 +16,10 @@ import picocli.CommandLine.UnmatchedArgumentException;
         description = "Tests distributed nodes: runs Maelstrom's workloads against them, injects faults, and"
                 + " checks the results.",
         mixinStandardHelpOptions = true,
-        version = "Gyre workbench " + Maelstrom.VERSION,
+        versionProvider = Version.OfWorkbench.class,
         synopsisSubcommandLabel = "COMMAND",
         subcommands = CommandLine.HelpCommand.class)
 public final class Maelstrom {
-    /** The version of the workbench, and of the libraries that a new project depends on. */
-    static final String VERSION = "0.3.0";
-
     /** Dashes that word processors substitute for a hyphen. */
     private static final String DASHES = "\u2010\u2011\u2012\u2013\u2014\u2015\u2212\uFE58\uFE63\uFF0D";
 

@@ -69,7 +69,7 @@ record NewProject(String name, String workload, NodeTemplate template) {
     private String filledIn(String file) throws IOException {
         return resource("/project/" + file)
                 .replace("@NAME@", name)
-                .replace("@VERSION@", Maelstrom.VERSION)
+                .replace("@VERSION@", Version.read())
                 .replace("@WORKLOAD@", workload)
                 .replace("@LIBRARY@", template.library())
                 .replace("@CLASS@", mainClass())

@@ -47,7 +47,7 @@ class NewCommandTest extends CommandLineTest {
         command("new FOLDER/my-node");
         var ours = Files.readString(Path.of("../pom.xml"));
 
-        assertThat(ours).contains("<version>" + Maelstrom.VERSION + "</version>");
+        assertThat(ours).contains("<revision>" + Version.read() + "</revision>");
         for (var library : new String[] {"slf4j", "junit"}) {
             var version = Pattern.compile("<" + library + "\\.version>(.*)<")
                     .matcher(ours)

@@ -1,0 +1,38 @@
+package dev.gyre.maelstrom.cli;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import picocli.CommandLine.IVersionProvider;
+
+/** The version of the commands and of the libraries, which Maven writes into a resource. */
+final class Version {
+    private static final String RESOURCE = "version.txt";
+
+    private Version() {}
+
+    /** Returns the version, such as {@code 1.2.0}. */
+    static String read() throws IOException {
+        try (var in = Version.class.getResourceAsStream(RESOURCE)) {
+            if (in == null) {
+                throw new IllegalStateException("the workbench's jar lacks " + RESOURCE);
+            }
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8).strip();
+        }
+    }
+
+    /** The output of {@code maelstrom --version}. */
+    static final class OfWorkbench implements IVersionProvider {
+        @Override
+        public String[] getVersion() throws IOException {
+            return new String[] {"Gyre workbench " + read()};
+        }
+    }
+
+    /** The output of {@code job --version}. */
+    static final class OfJob implements IVersionProvider {
+        @Override
+        public String[] getVersion() throws IOException {
+            return new String[] {"Gyre " + read()};
+        }
+    }
+}
