@@ -35,6 +35,10 @@ class DeterminismTest {
         "dev.gyre.s3..", // waits for object stores, on the background threads of a node
         "dev.gyre.jdbc..", // waits for databases so that no worker has to
         "dev.gyre.orders..", // starts servers, and customers who order by the clock
+        "dev.gyre.operator", // the reconciler, which passes the time to the pure planner
+        "dev.gyre.operator.job..", // waits for the answers of jobs
+        "dev.gyre.operator.kube..", // waits for the Kubernetes API server
+        "dev.gyre.operator.security..", // generates keys and tokens
         "dev.gyre.maelstrom.process..",
         "dev.gyre.maelstrom.cli..",
         "dev.gyre.bench.."

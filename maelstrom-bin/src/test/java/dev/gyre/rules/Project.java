@@ -11,7 +11,9 @@ import java.util.stream.Stream;
 /** The classes and sources of all modules. */
 final class Project {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
-    private static final List<String> MODULES = List.of(
+
+    /** The modules that are published for applications to depend on. */
+    static final List<String> LIBRARIES = List.of(
             "core",
             "raft",
             "stream",
@@ -24,11 +26,11 @@ final class Project {
             "connectors/formats",
             "connectors/s3",
             "connectors/rocksdb",
-            "connectors/flink",
-            "connectors/orders",
-            "examples",
-            "maelstrom-bin",
-            "bench");
+            "connectors/flink");
+
+    /** The other modules that the rules apply to. {@code test-support} is test code, and is exempt like the tests. */
+    private static final List<String> APPLICATIONS =
+            List.of("connectors/kubernetes", "connectors/orders", "examples", "maelstrom-bin", "bench");
 
     private Project() {}
 
@@ -39,7 +41,7 @@ final class Project {
 
     private static final class Imported {
         static final JavaClasses CLASSES = new ClassFileImporter()
-                .importPaths(MODULES.stream()
+                .importPaths(Stream.concat(LIBRARIES.stream(), APPLICATIONS.stream())
                         .map(module -> ROOT.resolve(module).resolve("target/classes"))
                         .filter(Files::isDirectory)
                         .toList());
