@@ -147,6 +147,19 @@ class SurfaceTest {
                 .isEmpty();
     }
 
+    /** The {@code hidden} tag of a type does not extend to its nested types. */
+    @Test
+    void nestedTypesOfInternalTypesAreMarkedToo() {
+        assertThat(surface.types().stream()
+                        .filter(type -> Surface.isVisible(type) && !type.isAnnotatedWith(Internal.class))
+                        .filter(type -> type.getEnclosingClass()
+                                .filter(outer -> outer.isAnnotatedWith(Internal.class))
+                                .isPresent())
+                        .map(JavaClass::getName))
+                .as("nested types that the Javadoc would show: add @Internal and @hidden")
+                .isEmpty();
+    }
+
     @Test
     void internalPackagesAreExcludedFromTheJavadoc() throws IOException {
         var excluded = EXCLUDED.matcher(Files.readString(Project.file("pom.xml")))

@@ -15,7 +15,9 @@ public sealed interface Input<P> {
      *
      * @param from the sender, as established by the host or by the {@code Hello} of the connection
      * @param frame the decoded frame
+     * @hidden
      */
+    @Internal
     record Received<P>(String from, LinkFrame<P> frame) implements Input<P> {}
 
     /**
@@ -24,9 +26,16 @@ public sealed interface Input<P> {
      * @param peer the other end of the connection
      * @param generation the generation from {@link Output.Connect}; a report about an older connection is ignored
      * @param reason a description for logs
+     * @hidden
      */
+    @Internal
     record Cut<P>(String peer, long generation, String reason) implements Input<P> {}
 
-    /** A prompt to process timeouts and to collect pending output. See {@link Links#nextDeadlineNanos}. */
+    /**
+     * A prompt to process timeouts and to collect pending output. See {@link Links#nextDeadlineNanos}.
+     *
+     * @hidden
+     */
+    @Internal
     record Tick<P>() implements Input<P> {}
 }

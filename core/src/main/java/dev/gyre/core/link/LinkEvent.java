@@ -17,7 +17,9 @@ public sealed interface LinkEvent {
      *
      * @param peer the receiver
      * @param generation the number of the connection
+     * @hidden
      */
+    @Internal
     record Up(String peer, long generation) implements LinkEvent {}
 
     /**
@@ -25,7 +27,9 @@ public sealed interface LinkEvent {
      *
      * @param peer the receiver
      * @param reason a description for logs
+     * @hidden
      */
+    @Internal
     record Disconnected(String peer, String reason) implements LinkEvent {}
 
     /**
@@ -33,7 +37,9 @@ public sealed interface LinkEvent {
      *
      * @param peer the receiver
      * @param reason the most recent connection failure
+     * @hidden
      */
+    @Internal
     record Down(String peer, String reason) implements LinkEvent {}
 
     /**
@@ -44,10 +50,17 @@ public sealed interface LinkEvent {
      * @param incarnation the peer's new incarnation
      * @param lostEpoch the highest epoch that may have lost items, or -1 if none; items up to this epoch are refused
      *     from now on
+     * @hidden
      */
+    @Internal
     record PeerRestarted(String peer, Half half, long incarnation, long lostEpoch) implements LinkEvent {}
 
-    /** A direction of communication with a peer. */
+    /**
+     * A direction of communication with a peer.
+     *
+     * @hidden
+     */
+    @Internal
     enum Half {
         /** From this node to the peer. */
         SENDING,
@@ -60,7 +73,9 @@ public sealed interface LinkEvent {
      *
      * @param peer the receiver
      * @param channel the channel that has credit again
+     * @hidden
      */
+    @Internal
     record CreditBack(String peer, String channel) implements LinkEvent {}
 
     /**
@@ -69,7 +84,9 @@ public sealed interface LinkEvent {
      * @param peer the receiver
      * @param refused the total number of items refused in this session
      * @param fence the oldest stamp that the peer accepts
+     * @hidden
      */
+    @Internal
     record ItemsRefused(String peer, long refused, Stamp fence) implements LinkEvent {}
 
     /**
@@ -80,7 +97,9 @@ public sealed interface LinkEvent {
      * @param channel the channel of the barrier
      * @param epoch the epoch of the barrier's stamp
      * @param snapshot the snapshot that cannot complete
+     * @hidden
      */
+    @Internal
     record BarrierBroken(String peer, String channel, long epoch, long snapshot) implements LinkEvent {}
 
     /**
@@ -88,7 +107,9 @@ public sealed interface LinkEvent {
      *
      * @param peer the sender
      * @param channel the channel to poll
+     * @hidden
      */
+    @Internal
     record Arrived(String peer, String channel) implements LinkEvent {}
 
     /**
@@ -96,20 +117,26 @@ public sealed interface LinkEvent {
      *
      * @param peer the sender
      * @param reason a description for logs
+     * @hidden
      */
+    @Internal
     record ConnectionRefused(String peer, String reason) implements LinkEvent {}
 
     /**
      * The link to the peer is {@linkplain Links#close closed}, and all items sent on it have arrived.
      *
      * @param peer the receiver
+     * @hidden
      */
+    @Internal
     record Closed(String peer) implements LinkEvent {}
 
     /**
      * The peer has closed its link to this node, and all its items have arrived.
      *
      * @param peer the sender
+     * @hidden
      */
+    @Internal
     record PeerClosed(String peer) implements LinkEvent {}
 }

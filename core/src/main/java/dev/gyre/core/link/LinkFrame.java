@@ -106,14 +106,18 @@ public sealed interface LinkFrame<P> {
          * Records, which use the channel's data credit.
          *
          * @param payload the records
+         * @hidden
          */
+        @Internal
         record Data<P>(P payload) implements Body<P> {}
 
         /**
          * A message that must get through even when the data credit is exhausted, such as a marker or migrated state.
          *
          * @param payload the message
+         * @hidden
          */
+        @Internal
         record Control<P>(P payload) implements Body<P> {}
 
         /**
@@ -121,7 +125,9 @@ public sealed interface LinkFrame<P> {
          *
          * @param snapshot the number of the snapshot
          * @param dataBefore the number of data items sent on this channel in this session, which the receiver verifies
+         * @hidden
          */
+        @Internal
         record Barrier<P>(long snapshot, long dataBefore) implements Body<P> {}
     }
 

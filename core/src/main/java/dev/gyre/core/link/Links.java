@@ -46,7 +46,9 @@ public final class Links<P> {
      *
      * @param name the node's name, of 1 to {@link LinkSettings#MAX_NAME_BYTES} bytes in UTF-8
      * @param incarnation a number, at least 1, that is greater at every restart of the node
+     * @hidden
      */
+    @Internal
     public record Self(String name, long incarnation) {
         /**
          * Creates an identity.

@@ -23,7 +23,9 @@ public record Output<P>(
      * @param peer the node to connect to
      * @param address its address from the {@link AddressBook}
      * @param generation the number that identifies this connection
+     * @hidden
      */
+    @Internal
     public record Connect(String peer, String address, long generation) {}
 
     /**
@@ -32,7 +34,9 @@ public record Output<P>(
      *
      * @param to the peer
      * @param frame the frame to encode and transmit
+     * @hidden
      */
+    @Internal
     public record Outgoing<P>(String to, LinkFrame<P> frame) {}
 
     /**
@@ -42,6 +46,8 @@ public record Output<P>(
      * @param isOwn whether this node opened the connection
      * @param generation the number that identifies the connection
      * @param reason a description for logs
+     * @hidden
      */
+    @Internal
     public record Disconnect(String peer, boolean isOwn, long generation, String reason) {}
 }

@@ -16,7 +16,12 @@ import dev.gyre.core.Internal;
 @Internal
 public record PeerState(
         Sending sending, long peerIncarnation, long generation, long retainedBytes, boolean isHeard, long queuedBytes) {
-    /** The state of an outgoing link. */
+    /**
+     * The state of an outgoing link.
+     *
+     * @hidden
+     */
+    @Internal
     public enum Sending {
         /** The link has not been used, or has been closed. */
         IDLE,

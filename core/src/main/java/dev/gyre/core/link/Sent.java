@@ -10,55 +10,82 @@ import java.util.List;
  */
 @Internal
 public sealed interface Sent {
-    /** The item will arrive exactly once and in order, unless {@link LinkEvent.PeerRestarted} reports its loss. */
+    /**
+     * The item will arrive exactly once and in order, unless {@link LinkEvent.PeerRestarted} reports its loss.
+     *
+     * @hidden
+     */
+    @Internal
     record Accepted() implements Sent {}
 
     /**
      * The payload was larger than the window, and only its first parts were accepted.
      *
      * @param rest the remaining parts, which the caller must send in order after {@link LinkEvent.CreditBack}
+     * @hidden
      */
+    @Internal
     record Partly(List<?> rest) implements Sent {}
 
-    /** The channel or the link has no room. {@link LinkEvent.CreditBack} signals when to retry. */
+    /**
+     * The channel or the link has no room. {@link LinkEvent.CreditBack} signals when to retry.
+     *
+     * @hidden
+     */
+    @Internal
     record NoCredit() implements Sent {}
 
     /**
      * The peer has been unreachable for {@link LinkSettings#downAfterNanos}. The link keeps trying to connect.
      *
      * @param reason the most recent connection failure
+     * @hidden
      */
+    @Internal
     record PeerDown(String reason) implements Sent {}
 
     /**
      * The peer has no known address, or is this node itself.
      *
      * @param peer the intended receiver
+     * @hidden
      */
+    @Internal
     record NotFound(String peer) implements Sent {}
 
     /**
      * The stamp is behind the receiver's fence.
      *
      * @param fence the oldest stamp that the receiver accepts
+     * @hidden
      */
+    @Internal
     record Stale(Stamp fence) implements Sent {}
 
     /**
      * The peer has restarted and may have lost items of the stamp's epoch, so that epoch cannot continue.
      *
      * @param epoch the highest lost epoch
+     * @hidden
      */
+    @Internal
     record EpochLost(long epoch) implements Sent {}
 
     /**
      * The item can never be sent, for example because it is too large or has the wrong schema.
      *
      * @param reason a description of the problem
+     * @hidden
      */
+    @Internal
     record Unfit(String reason) implements Sent {}
 
-    /** The link is being {@linkplain Links#close closed}. */
+    /**
+     * The link is being {@linkplain Links#close closed}.
+     *
+     * @hidden
+     */
+    @Internal
     record Closing() implements Sent {}
 
     /** Returns whether the whole payload was accepted. */

@@ -15,7 +15,9 @@ public sealed interface Authentication {
      * nothing: the caller must still check the principal.
      *
      * @param principal the identity of the other party; {@link Principal.Anonymous} if it has not authenticated itself
+     * @hidden
      */
+    @Internal
     record Accepted(Principal principal) implements Authentication {}
 
     /**
@@ -23,6 +25,8 @@ public sealed interface Authentication {
      *
      * @param reason an explanation for the sender and the log. It contains no secret, but may quote the names in a
      *     certificate.
+     * @hidden
      */
+    @Internal
     record Rejected(String reason) implements Authentication {}
 }

@@ -38,7 +38,9 @@ public final class ExitGuard implements AutoCloseable {
      * @param node the id of the node
      * @param atNanos the virtual time of the call
      * @param stack the frames of the node's code that made the call, innermost first
+     * @hidden
      */
+    @Internal
     public record Exit(String node, long atNanos, List<StackTraceElement> stack) {
         /** Returns a sentence with the node and the time, followed by a line for each frame. */
         public String describe() {

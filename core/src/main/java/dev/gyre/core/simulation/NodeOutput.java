@@ -41,7 +41,9 @@ public final class NodeOutput implements AutoCloseable {
      * @param atNanos the virtual time at which the line began
      * @param node the id of the node
      * @param text the line without its terminator
+     * @hidden
      */
+    @Internal
     public record Line(long atNanos, String node, String text) {}
 
     private record Origin(long atNanos, String node, Charset charset) {}

@@ -46,11 +46,18 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
      * @param id the node's id
      * @param nodeIds the value of {@link dev.gyre.core.NodeContext#nodeIds}
      * @param arguments the value of {@link dev.gyre.core.NodeContext#arguments}
+     * @hidden
      */
+    @Internal
     public record Identity(String id, List<String> nodeIds, List<String> arguments) {}
 
-    /** A listener for the failures and disk activity of a node, which also selects the checks that apply to it. */
+    /**
+     * A listener for the failures and disk activity of a node, which also selects the checks that apply to it.
+     *
+     * @hidden
+     */
     @FunctionalInterface
+    @Internal
     public interface Watcher {
         /**
          * Called when the service throws an unexpected exception, or when its replica has diverged. After an
@@ -124,7 +131,9 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
      * @param factory creates the service at every start
      * @param streams the source of randomness for the service and the disk
      * @param watcher the listener for failures and disk events
+     * @hidden
      */
+    @Internal
     public record Builder<M, S>(
             Identity identity,
             Class<M> payloads,

@@ -130,7 +130,12 @@ public final class Timeline {
         }
     }
 
-    /** A handle for a scheduled action. */
+    /**
+     * A handle for a scheduled action.
+     *
+     * @hidden
+     */
+    @Internal
     public static final class Handle {
         private final Timeline timeline;
         private final Due due;

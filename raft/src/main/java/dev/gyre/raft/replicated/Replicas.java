@@ -15,8 +15,13 @@ import java.util.List;
 @Requires(Role.MEMBER)
 @Internal
 public sealed interface Replicas {
-    /** Asks a node for its own status. The reply is a {@link RaftReplicaOk}. */
+    /**
+     * Asks a node for its own status. The reply is a {@link RaftReplicaOk}.
+     *
+     * @hidden
+     */
     @Requires(Role.READ)
+    @Internal
     record RaftReplica() implements Replicas {}
 
     /**
@@ -29,7 +34,9 @@ public sealed interface Replicas {
      * @param members the ids of the voters and learners, sorted
      * @param commitIndex the index of the last entry that the node knows to be committed
      * @param appliedIndex the index of the last entry that the node has applied to its state
+     * @hidden
      */
+    @Internal
     record RaftReplicaOk(
             String node,
             String role,
@@ -40,8 +47,13 @@ public sealed interface Replicas {
             long appliedIndex)
             implements Replicas {}
 
-    /** Asks a node to collect the status of all members. The reply is a {@link RaftReplicasOk}. */
+    /**
+     * Asks a node to collect the status of all members. The reply is a {@link RaftReplicasOk}.
+     *
+     * @hidden
+     */
     @Requires(Role.READ)
+    @Internal
     record RaftReplicas() implements Replicas {}
 
     /**
@@ -49,6 +61,8 @@ public sealed interface Replicas {
      *
      * @param replicas the status of the node that was asked, followed by those of the other members that replied
      * @param silent the ids of the members that did not report a status within 500 ms
+     * @hidden
      */
+    @Internal
     record RaftReplicasOk(List<RaftReplicaOk> replicas, List<String> silent) implements Replicas {}
 }

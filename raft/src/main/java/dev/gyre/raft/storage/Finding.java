@@ -21,7 +21,9 @@ public sealed interface Finding {
      * @param file the name of the file
      * @param sizeBytes the size of the file, including preallocated space
      * @param owner the group and node that the log belongs to, or empty if the header is invalid
+     * @hidden
      */
+    @Internal
     record Segment(String file, long sizeBytes, Optional<String> owner) implements Finding {}
 
     /**
@@ -31,7 +33,9 @@ public sealed interface Finding {
      * @param file the name of the file
      * @param last the sequence number of the last batch before the gap, or 0 if it is not known
      * @param first the sequence number of the first batch of this segment
+     * @hidden
      */
+    @Internal
     record Gap(String file, long last, long first) implements Finding {}
 
     /**
@@ -42,7 +46,9 @@ public sealed interface Finding {
      * @param sequence its sequence number
      * @param payloadBytes the size of its records
      * @param records its records in order, except for the group's identity and roster
+     * @hidden
      */
+    @Internal
     record Batch(String file, long offset, long sequence, int payloadBytes, List<LogRecord<byte[]>> records)
             implements Finding {}
 
@@ -53,7 +59,9 @@ public sealed interface Finding {
      * @param offset the position of its header
      * @param sequence its sequence number
      * @param payloadBytes the size of the payload according to the header
+     * @hidden
      */
+    @Internal
     record BrokenBatch(String file, long offset, long sequence, int payloadBytes) implements Finding {}
 
     /**
@@ -62,7 +70,9 @@ public sealed interface Finding {
      * @param file the name of the file
      * @param offset the position at which the damage was detected
      * @param what a description for an operator
+     * @hidden
      */
+    @Internal
     record Damage(String file, long offset, String what) implements Finding {}
 
     /**
@@ -72,7 +82,9 @@ public sealed interface Finding {
      * @param file the name of the file
      * @param offset the position at which the incomplete part begins
      * @param sizeBytes the size of the whole file
+     * @hidden
      */
+    @Internal
     record Torn(String file, long offset, long sizeBytes) implements Finding {}
 
     /**
@@ -80,6 +92,8 @@ public sealed interface Finding {
      *
      * @param file the name of the file
      * @param sizeBytes the size of the file
+     * @hidden
      */
+    @Internal
     record Content(String file, long sizeBytes) implements Finding {}
 }

@@ -40,7 +40,9 @@ public final class RaftLogPrinter {
      * @param from the index of the first entry, or empty for the last {@link #DEFAULT_LINES} entries up to {@code to}
      * @param to the index of the last entry, or empty for the end of the log
      * @param hasBatches whether to print the batches as well
+     * @hidden
      */
+    @Internal
     public record Selection(OptionalLong from, OptionalLong to, boolean hasBatches) {
         /** The last {@link #DEFAULT_LINES} entries, without batches. */
         public static final Selection LAST = new Selection(OptionalLong.empty(), OptionalLong.empty(), false);

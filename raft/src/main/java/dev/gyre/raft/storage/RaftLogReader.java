@@ -131,7 +131,9 @@ public final class RaftLogReader {
      * @param damages a description of each damage with its file and offset, including damage to data that is not needed
      * @param lack a description of the synced entries that would have to be fetched from other members, or empty if
      *     there are none
+     * @hidden
      */
+    @Internal
     public record Repair(List<String> damages, Optional<String> lack) {}
 
     /**

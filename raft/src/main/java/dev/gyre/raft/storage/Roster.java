@@ -30,7 +30,9 @@ public record Roster(long term, long revision, long membershipIndex, List<Member
      * @param id the member's id
      * @param address where it listens, as {@code host:port}; empty if that is unknown or the host uses no addresses
      * @param floor the least that it is known to have stored
+     * @hidden
      */
+    @Internal
     public record Member(String id, String address, Floor floor) {}
 
     /**
@@ -38,7 +40,9 @@ public record Roster(long term, long revision, long membershipIndex, List<Member
      *
      * @param term a term that it has reached
      * @param index the index of a committed entry that it has acknowledged
+     * @hidden
      */
+    @Internal
     public record Floor(long term, long index) {
         /** The floor of a member about which nothing is known. */
         public static final Floor NONE = new Floor(0, 0);

@@ -19,7 +19,12 @@ import java.util.stream.IntStream;
  */
 @Internal
 public record TypeShape(Kind kind, List<Member> members) {
-    /** The ways in which a registered type is serialized. */
+    /**
+     * The ways in which a registered type is serialized.
+     *
+     * @hidden
+     */
+    @Internal
     public enum Kind {
         RECORD,
         BEAN,
@@ -33,7 +38,9 @@ public record TypeShape(Kind kind, List<Member> members) {
      * @param type the declared type, in registered or else simple names, such as {@code List<Item>}; empty for a
      *     constant
      * @param isOptional whether values that were stored without this member can be read
+     * @hidden
      */
+    @Internal
     public record Member(String name, String type, boolean isOptional) {}
 
     static TypeShape of(RegisteredType form, Types types) {

@@ -19,7 +19,9 @@ public sealed interface Announcement {
      *
      * @param incarnation the worker's incarnation
      * @param workers the number in the settings
+     * @hidden
      */
+    @Internal
     record Configured(long incarnation, int workers) implements Announcement {}
 
     /**
@@ -28,7 +30,9 @@ public sealed interface Announcement {
      * @param incarnation the worker's incarnation
      * @param against the {@linkplain ControlState#snapshotFingerprint fingerprint} of the program that took the snapshot
      * @param refusal why the program may not resume from it, or empty if it may
+     * @hidden
      */
+    @Internal
     record Checked(long incarnation, String against, Optional<String> refusal) implements Announcement {}
 
     /**
@@ -37,6 +41,8 @@ public sealed interface Announcement {
      * @param incarnation the worker's incarnation
      * @param generation the generation in which the worker runs
      * @param source the name of the source
+     * @hidden
      */
+    @Internal
     record LacksSource(long incarnation, long generation, String source) implements Announcement {}
 }

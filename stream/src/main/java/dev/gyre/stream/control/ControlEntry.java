@@ -20,7 +20,9 @@ public sealed interface ControlEntry {
      *
      * @param worker the number of the worker
      * @param incarnation a number higher than that of all the worker's earlier incarnations
+     * @hidden
      */
+    @Internal
     record RegisterWorker(int worker, long incarnation) implements ControlEntry {}
 
     /**
@@ -30,14 +32,18 @@ public sealed interface ControlEntry {
      * @param worker the number of the worker
      * @param incarnation a number higher than that of all the worker's earlier incarnations
      * @param program the program that this incarnation runs
+     * @hidden
      */
+    @Internal
     record AdmitWorker(int worker, long incarnation, ProgramDescription program) implements ControlEntry {}
 
     /**
      * Gives the cluster its {@linkplain ClusterIdentity identity}, unless it has one.
      *
      * @param id a random number in hexadecimal digits
+     * @hidden
      */
+    @Internal
     record NameCluster(String id) implements ControlEntry {}
 
     /**
@@ -46,7 +52,9 @@ public sealed interface ControlEntry {
      * @param nodes the ids of the nodes. The first such entry lists the leader's peers in order, which are the numbers
      *     that earlier releases used
      * @param workers the number of workers in the leader's settings, which counts only in the first such entry
+     * @hidden
      */
+    @Internal
     record RegisterNodes(List<String> nodes, int workers) implements ControlEntry {}
 
     /**
@@ -54,7 +62,9 @@ public sealed interface ControlEntry {
      *
      * @param before the setting that has applied so far
      * @param workers the setting of all live workers
+     * @hidden
      */
+    @Internal
     record ConfigureWorkers(int before, int workers) implements ControlEntry {}
 
     /**
@@ -62,7 +72,9 @@ public sealed interface ControlEntry {
      *
      * @param version the version of the current assignment
      * @param request the id of the user's request
+     * @hidden
      */
+    @Internal
     record KeepWorkers(long version, String request) implements ControlEntry {}
 
     /**
@@ -70,7 +82,9 @@ public sealed interface ControlEntry {
      *
      * @param worker the number of the worker
      * @param incarnation the worker's current incarnation
+     * @hidden
      */
+    @Internal
     record WorkerLeft(int worker, long incarnation) implements ControlEntry {}
 
     /**
@@ -79,7 +93,9 @@ public sealed interface ControlEntry {
      * @param program the fingerprint of that program
      * @param against the fingerprint of the program that took the last snapshot; empty text for an earlier release
      * @param refusal why it may not, or empty if it may
+     * @hidden
      */
+    @Internal
     record ProgramChecked(String program, String against, Optional<String> refusal) implements ControlEntry {}
 
     /**
@@ -90,7 +106,9 @@ public sealed interface ControlEntry {
      * @param generation the current generation
      * @param version the version of the current assignment
      * @param worker a live worker with the new program, which must have been accepted
+     * @hidden
      */
+    @Internal
     record BeginUpgrade(long snapshot, long generation, long version, int worker) implements ControlEntry {}
 
     /**
@@ -99,7 +117,9 @@ public sealed interface ControlEntry {
      *
      * @param generation the current generation
      * @param reason a description of the failure
+     * @hidden
      */
+    @Internal
     record RevertUpgrade(long generation, String reason) implements ControlEntry {}
 
     /**
@@ -107,7 +127,9 @@ public sealed interface ControlEntry {
      *
      * @param worker the number of the worker
      * @param incarnation the worker's current incarnation
+     * @hidden
      */
+    @Internal
     record WorkerLost(int worker, long incarnation) implements ControlEntry {}
 
     /**
@@ -115,7 +137,9 @@ public sealed interface ControlEntry {
      * snapshot ids continue from the savepoint's, because sinks use them to name their output.
      *
      * @param savepoint the savepoint to start from
+     * @hidden
      */
+    @Internal
     record AdoptSavepoint(Savepoint savepoint) implements ControlEntry {}
 
     /**
@@ -124,7 +148,9 @@ public sealed interface ControlEntry {
      * @param generation the current generation plus one
      * @param workers the workers that will run it, all of which must be alive and have the same program
      * @param snapshot the id of the last committed snapshot, if there is one
+     * @hidden
      */
+    @Internal
     record StartGeneration(long generation, List<Integer> workers, Optional<Long> snapshot) implements ControlEntry {}
 
     /**
@@ -134,7 +160,9 @@ public sealed interface ControlEntry {
      * @param generation the current generation
      * @param version the version of the current assignment
      * @param request the id of the user's request, or empty if the coordinator takes the snapshot by itself
+     * @hidden
      */
+    @Internal
     record BeginSnapshot(long snapshot, long generation, long version, Optional<String> request)
             implements ControlEntry {}
 
@@ -144,7 +172,9 @@ public sealed interface ControlEntry {
      * @param snapshot the id of the snapshot
      * @param generation the current generation
      * @param parts one part for each participating worker
+     * @hidden
      */
+    @Internal
     record CommitSnapshot(long snapshot, long generation, List<SnapshotPart> parts) implements ControlEntry {}
 
     /**
@@ -153,7 +183,9 @@ public sealed interface ControlEntry {
      * @param snapshot the id of the snapshot
      * @param generation the current generation
      * @param reason why the snapshot failed
+     * @hidden
      */
+    @Internal
     record AbortSnapshot(long snapshot, long generation, String reason) implements ControlEntry {}
 
     /**
@@ -164,7 +196,9 @@ public sealed interface ControlEntry {
      * @param workers the new set of workers, which must all be alive and have the job's program, and must differ from
      *     the current set
      * @param request the id of the user's request, if there is one
+     * @hidden
      */
+    @Internal
     record BeginRescale(long version, long generation, List<Integer> workers, Optional<String> request)
             implements ControlEntry {}
 
@@ -173,7 +207,9 @@ public sealed interface ControlEntry {
      *
      * @param version the version of the new assignment
      * @param generation the current generation
+     * @hidden
      */
+    @Internal
     record CommitRescale(long version, long generation) implements ControlEntry {}
 
     /**
@@ -183,7 +219,9 @@ public sealed interface ControlEntry {
      * @param generation the current generation
      * @param reason why the rescale is aborted
      * @param request the id of the request to cancel it, if a user made one
+     * @hidden
      */
+    @Internal
     record AbortRescale(long version, long generation, String reason, Optional<String> request)
             implements ControlEntry {}
 
@@ -193,7 +231,9 @@ public sealed interface ControlEntry {
      * @param source the name of the source
      * @param partitions the names of the partitions; those that are already known are ignored
      * @param closed whether the source has no further partitions to discover
+     * @hidden
      */
+    @Internal
     record PartitionsFound(String source, List<String> partitions, boolean closed) implements ControlEntry {}
 
     /**
@@ -201,7 +241,9 @@ public sealed interface ControlEntry {
      *
      * @param source the name of the source
      * @param partitions the names of the partitions
+     * @hidden
      */
+    @Internal
     record PartitionsGone(String source, List<String> partitions) implements ControlEntry {}
 
     /**
@@ -210,7 +252,9 @@ public sealed interface ControlEntry {
      *
      * @param generation the current generation
      * @param source the name of the source
+     * @hidden
      */
+    @Internal
     record DropSource(long generation, String source) implements ControlEntry {}
 
     /**
@@ -219,7 +263,9 @@ public sealed interface ControlEntry {
      * @param generation the current generation
      * @param source the name of the source
      * @param partitions the names of the partitions
+     * @hidden
      */
+    @Internal
     record PartitionsFinished(long generation, String source, List<String> partitions) implements ControlEntry {}
 
     /**
@@ -229,7 +275,9 @@ public sealed interface ControlEntry {
      * @param generation the current generation
      * @param version the version of the current assignment
      * @param request the id of the user's request
+     * @hidden
      */
+    @Internal
     record Suspend(long snapshot, long generation, long version, String request) implements ControlEntry {}
 
     /**
@@ -238,14 +286,18 @@ public sealed interface ControlEntry {
      *
      * @param generation the current generation
      * @param reason a description of the failure
+     * @hidden
      */
+    @Internal
     record Stop(long generation, String reason) implements ControlEntry {}
 
     /**
      * Resumes a suspended job, or makes a completed one continue reading where its sources ended.
      *
      * @param request the id of the user's request
+     * @hidden
      */
+    @Internal
     record Resume(String request) implements ControlEntry {}
 
     /**
@@ -255,7 +307,9 @@ public sealed interface ControlEntry {
      * @param request the id of the request
      * @param isDone true if the request is already satisfied, and false if it is refused
      * @param detail the explanation for the user
+     * @hidden
      */
+    @Internal
     record Settle(String request, boolean isDone, String detail) implements ControlEntry {}
 
     /**
@@ -263,13 +317,17 @@ public sealed interface ControlEntry {
      *
      * @param generation the current generation
      * @param snapshot the last committed snapshot, which must have begun in this generation after all sources had ended
+     * @hidden
      */
+    @Internal
     record Complete(long generation, long snapshot) implements ControlEntry {}
 
     /**
      * Discards an old snapshot, so that its objects can be deleted.
      *
      * @param snapshot the id of a committed snapshot other than the last
+     * @hidden
      */
+    @Internal
     record RetireSnapshot(long snapshot) implements ControlEntry {}
 }

@@ -19,7 +19,9 @@ public sealed interface Decision {
      * workers, such as the answer to a request or the list of nodes.
      *
      * @param reason why there is nothing to do
+     * @hidden
      */
+    @Internal
     record Refused(String reason) implements Decision {}
 
     /**
@@ -27,7 +29,9 @@ public sealed interface Decision {
      *
      * @param worker the number of the worker
      * @param incarnation its new incarnation
+     * @hidden
      */
+    @Internal
     record WorkerRegistered(int worker, long incarnation) implements Decision {}
 
     /**
@@ -35,7 +39,9 @@ public sealed interface Decision {
      *
      * @param worker the number of the worker
      * @param incarnation the lost incarnation
+     * @hidden
      */
+    @Internal
     record WorkerGone(int worker, long incarnation) implements Decision {}
 
     /**
@@ -43,7 +49,9 @@ public sealed interface Decision {
      *
      * @param generation the broken generation
      * @param reason what broke it
+     * @hidden
      */
+    @Internal
     record GenerationBroken(long generation, String reason) implements Decision {}
 
     /**
@@ -54,7 +62,9 @@ public sealed interface Decision {
      * @param partitions all unfinished partitions, with their workers
      * @param finishedSources the sources that had already ended in the snapshot, whose end is emitted immediately
      * @param snapshot the snapshot or savepoint to restore, or empty to start from the beginning
+     * @hidden
      */
+    @Internal
     record GenerationStarted(
             long generation,
             Assignment assignment,
@@ -68,14 +78,18 @@ public sealed interface Decision {
      *
      * @param generation the current generation
      * @param operation the description of the snapshot
+     * @hidden
      */
+    @Internal
     record SnapshotBegun(long generation, Operation.Snapshot operation) implements Decision {}
 
     /**
      * A snapshot has been committed. Sinks commit their output.
      *
      * @param snapshot its manifest
+     * @hidden
      */
+    @Internal
     record SnapshotCommitted(CommittedSnapshot snapshot) implements Decision {}
 
     /**
@@ -84,7 +98,9 @@ public sealed interface Decision {
      * @param generation the generation that began it
      * @param snapshot its id
      * @param reason why it was aborted
+     * @hidden
      */
+    @Internal
     record SnapshotAborted(long generation, long snapshot, String reason) implements Decision {}
 
     /**
@@ -96,7 +112,9 @@ public sealed interface Decision {
      *     rescale stay unassigned until it is committed.
      * @param nextSnapshot the lowest id that the next snapshot can have, for which departing workers prepare their
      *     sinks
+     * @hidden
      */
+    @Internal
     record RescaleBegun(long generation, Rescale rescale, List<PartitionOwner> partitions, long nextSnapshot)
             implements Decision {}
 
@@ -106,7 +124,9 @@ public sealed interface Decision {
      * @param generation the current generation
      * @param assignment the new assignment
      * @param partitions the owners announced in {@link RescaleBegun}, without partitions that have finished or gone
+     * @hidden
      */
+    @Internal
     record RescaleCommitted(long generation, Assignment assignment, List<PartitionOwner> partitions)
             implements Decision {}
 
@@ -116,21 +136,27 @@ public sealed interface Decision {
      * @param generation the generation that began it
      * @param version the version of the abandoned assignment
      * @param reason why it was aborted
+     * @hidden
      */
+    @Internal
     record RescaleAborted(long generation, long version, String reason) implements Decision {}
 
     /**
      * New partitions have been assigned. No other partition moves.
      *
      * @param partitions the new partitions, with their workers
+     * @hidden
      */
+    @Internal
     record PartitionsAssigned(List<PartitionOwner> partitions) implements Decision {}
 
     /**
      * Partitions have finished or disappeared, and are no longer read.
      *
      * @param partitions the partitions concerned
+     * @hidden
      */
+    @Internal
     record PartitionsRemoved(List<PartitionId> partitions) implements Decision {}
 
     /**
@@ -138,14 +164,18 @@ public sealed interface Decision {
      * {@link GenerationStarted} already lists the source as finished.
      *
      * @param source the name of the source
+     * @hidden
      */
+    @Internal
     record SourceFinished(String source) implements Decision {}
 
     /**
      * Discovery has ended for a source, whose partitions are not listed again.
      *
      * @param source the name of the source
+     * @hidden
      */
+    @Internal
     record SourceClosed(String source) implements Decision {}
 
     /**
@@ -153,17 +183,26 @@ public sealed interface Decision {
      *
      * @param generation the generation that has ended
      * @param snapshot the id of the snapshot from which the job will resume, or 0 if it has none
+     * @hidden
      */
+    @Internal
     record Suspended(long generation, long snapshot) implements Decision {}
 
-    /** The job has been resumed, or has adopted a savepoint. A generation will start. */
+    /**
+     * The job has been resumed, or has adopted a savepoint. A generation will start.
+     *
+     * @hidden
+     */
+    @Internal
     record Resumed() implements Decision {}
 
     /**
      * The job has completed. Workers close their sources and sinks.
      *
      * @param generation the generation that completed it
+     * @hidden
      */
+    @Internal
     record Completed(long generation) implements Decision {}
 
     /**
@@ -171,6 +210,8 @@ public sealed interface Decision {
      *
      * @param snapshot its id
      * @param objects the objects that no retained snapshot needs, which are to be deleted
+     * @hidden
      */
+    @Internal
     record SnapshotRetired(long snapshot, List<String> objects) implements Decision {}
 }

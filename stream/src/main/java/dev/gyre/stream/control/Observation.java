@@ -17,7 +17,9 @@ public sealed interface Observation {
      *
      * @param incarnation the worker's incarnation
      * @param program the program that it runs
+     * @hidden
      */
+    @Internal
     record Joining(long incarnation, ProgramDescription program) implements Observation {}
 
     /**
@@ -25,7 +27,9 @@ public sealed interface Observation {
      * incarnation has ended.
      *
      * @param incarnation the worker's incarnation
+     * @hidden
      */
+    @Internal
     record Leaving(long incarnation) implements Observation {}
 
     /**
@@ -39,7 +43,9 @@ public sealed interface Observation {
      * @param skipped the partitions that the worker has stopped reading and whose files do not exist there
      * @param closed whether the source has no further partitions to discover
      * @param intervalNanos the time between two listings of the folder
+     * @hidden
      */
+    @Internal
     record InputSeen(
             long generation,
             String source,
@@ -56,6 +62,8 @@ public sealed interface Observation {
      * @param generation the worker's generation
      * @param snapshot the id of the next snapshot; the wish lapses when that begins
      * @param isUrgent whether a sink is running out of room, so that the snapshot should not wait for any interval
+     * @hidden
      */
+    @Internal
     record SnapshotWanted(long generation, long snapshot, boolean isUrgent) implements Observation {}
 }

@@ -40,7 +40,9 @@ public sealed interface Operation {
      * @param suspends whether committing the snapshot ends the generation: it suspends the job on request, and
      *     otherwise switches it to another program
      * @param request the id of the user's request, if there is one
+     * @hidden
      */
+    @Internal
     record Snapshot(
             long snapshot,
             long version,
@@ -70,7 +72,9 @@ public sealed interface Operation {
      * @param participants the union of the old and the new workers, in ascending order
      * @param partitions the future worker of each partition that was unfinished when the rescale began
      * @param request the id of the user's request, if there is one
+     * @hidden
      */
+    @Internal
     record Rescaling(
             long version,
             List<Integer> workers,

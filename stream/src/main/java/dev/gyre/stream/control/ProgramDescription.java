@@ -30,7 +30,9 @@ public record ProgramDescription(int groups, String fingerprint, List<Fact> fact
      *
      * @param topic what is described, such as "the number of key groups"
      * @param value its value in this program
+     * @hidden
      */
+    @Internal
     public record Fact(String topic, String value) {}
 
     /** Creates a description with an unmodifiable copy of {@code facts}. */

@@ -18,14 +18,18 @@ public sealed interface Report {
      *
      * @param worker the number of the worker
      * @param incarnation its current incarnation; a worker that learns that it was declared lost picks a higher one
+     * @hidden
      */
+    @Internal
     record Alive(int worker, long incarnation) implements Report {}
 
     /**
      * The worker has restored its state and is processing records.
      *
      * @param generation the worker's generation
+     * @hidden
      */
+    @Internal
     record Ready(long generation) implements Report {}
 
     /**
@@ -34,7 +38,9 @@ public sealed interface Report {
      * @param generation the worker's generation
      * @param snapshot the id of the snapshot
      * @param part the part that was stored
+     * @hidden
      */
+    @Internal
     record SnapshotTaken(long generation, long snapshot, SnapshotPart part) implements Report {}
 
     /**
@@ -43,7 +49,9 @@ public sealed interface Report {
      *
      * @param generation the worker's generation
      * @param snapshot the id of the committed snapshot
+     * @hidden
      */
+    @Internal
     record Shown(long generation, long snapshot) implements Report {}
 
     /**
@@ -52,7 +60,9 @@ public sealed interface Report {
      * @param generation the worker's generation
      * @param snapshot the id of the snapshot
      * @param reason why the part cannot be stored
+     * @hidden
      */
+    @Internal
     record SnapshotFailed(long generation, long snapshot, String reason) implements Report {}
 
     /**
@@ -60,7 +70,9 @@ public sealed interface Report {
      *
      * @param generation the worker's generation
      * @param version the version of the new assignment
+     * @hidden
      */
+    @Internal
     record RescaleDone(long generation, long version) implements Report {}
 
     /**
@@ -70,7 +82,9 @@ public sealed interface Report {
      * @param source the name of the source
      * @param partitions the names of all its partitions
      * @param closed whether the source has no further partitions to discover
+     * @hidden
      */
+    @Internal
     record PartitionsListed(long generation, String source, List<String> partitions, boolean closed)
             implements Report {}
 
@@ -80,7 +94,9 @@ public sealed interface Report {
      * @param generation the worker's generation
      * @param source the name of the source
      * @param partition the name of the partition
+     * @hidden
      */
+    @Internal
     record PartitionFinished(long generation, String source, String partition) implements Report {}
 
     /**
@@ -88,7 +104,9 @@ public sealed interface Report {
      *
      * @param generation the worker's generation
      * @param version the version of the current assignment; a rescale can bring more work, so it needs a new report
+     * @hidden
      */
+    @Internal
     record Ended(long generation, long version) implements Report {}
 
     /**
@@ -97,7 +115,9 @@ public sealed interface Report {
      * @param generation the worker's generation
      * @param reason a description of the failure
      * @param isPermanent present and true if a restart would fail too, in which case no new generation starts
+     * @hidden
      */
+    @Internal
     record Failed(long generation, String reason, Optional<Boolean> isPermanent) implements Report {
         /** Creates the report of a failure that a restart may fix. */
         public Failed(long generation, String reason) {

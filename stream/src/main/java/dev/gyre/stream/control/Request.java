@@ -19,7 +19,9 @@ public sealed interface Request {
      * A request to take a snapshot, which is done when the snapshot is committed.
      *
      * @param id the id of the request
+     * @hidden
      */
+    @Internal
     record SnapshotNow(String id) implements Request {
         /** The beginning of the id if the snapshot is for a savepoint. The id is all that the log keeps of a request. */
         public static final String SAVEPOINT_PREFIX = "savepoint-";
@@ -31,7 +33,9 @@ public sealed interface Request {
      *
      * @param id the id of the request
      * @param workers the number of workers
+     * @hidden
      */
+    @Internal
     record RescaleTo(String id, int workers) implements Request {}
 
     /**
@@ -39,34 +43,44 @@ public sealed interface Request {
      *
      * @param id the id of the request
      * @param workers the numbers of the workers, which must all be alive
+     * @hidden
      */
+    @Internal
     record RescaleOnto(String id, List<Integer> workers) implements Request {}
 
     /**
      * A request to abort the rescale in progress. The job recovers from its last snapshot on the old workers.
      *
      * @param id the id of the request
+     * @hidden
      */
+    @Internal
     record CancelRescale(String id) implements Request {}
 
     /**
      * A request to take a snapshot and then stop.
      *
      * @param id the id of the request
+     * @hidden
      */
+    @Internal
     record Suspend(String id) implements Request {}
 
     /**
      * A request to resume a suspended job, or to make a completed job read any input that has been added since.
      *
      * @param id the id of the request
+     * @hidden
      */
+    @Internal
     record Resume(String id) implements Request {}
 
     /**
      * A request for the job's status, which any node answers from its own replica.
      *
      * @param id the id of the request
+     * @hidden
      */
+    @Internal
     record Status(String id) implements Request {}
 }

@@ -14,7 +14,12 @@ import java.util.Optional;
  */
 @Internal
 public record RequestState(String request, Status status, String detail) {
-    /** The progress of a request. */
+    /**
+     * The progress of a request.
+     *
+     * @hidden
+     */
+    @Internal
     public enum Status {
         /** The operation is in progress. */
         PENDING,

@@ -41,7 +41,12 @@ public final class SharedFolders {
         };
     }
 
-    /** The files of a source. */
+    /**
+     * The files of a source.
+     *
+     * @hidden
+     */
+    @Internal
     public interface Input {
         /** Returns the folder that contains the files. */
         Path folder();
@@ -57,7 +62,12 @@ public final class SharedFolders {
         boolean exists(String partition);
     }
 
-    /** The folder of a transactional sink, in which each node leaves a hidden file for the others to find. */
+    /**
+     * The folder of a transactional sink, in which each node leaves a hidden file for the others to find.
+     *
+     * @hidden
+     */
+    @Internal
     public static final class Output {
         private final Path folder;
         private final PartFileNames names;

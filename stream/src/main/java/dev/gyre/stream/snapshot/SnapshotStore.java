@@ -46,7 +46,12 @@ public interface SnapshotStore {
         return new BufferedObjectWriter(this, Storage.checkName(name));
     }
 
-    /** An incremental write of one object, which must be ended with {@link #finish} or {@link #giveUp}. */
+    /**
+     * An incremental write of one object, which must be ended with {@link #finish} or {@link #giveUp}.
+     *
+     * @hidden
+     */
+    @Internal
     interface Writing {
         /**
          * Appends bytes without blocking. To bound memory, the caller should limit the number of incomplete promises.
@@ -129,7 +134,9 @@ public interface SnapshotStore {
      *
      * @param name the name of the object
      * @param size its size in bytes
+     * @hidden
      */
+    @Internal
     record Stored(String name, long size) {}
 
     /**
@@ -137,6 +144,8 @@ public interface SnapshotStore {
      *
      * @param name the name of the object
      * @param wasThere whether the object existed
+     * @hidden
      */
+    @Internal
     record Deleted(String name, boolean wasThere) {}
 }

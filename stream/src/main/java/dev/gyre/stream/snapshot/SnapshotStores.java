@@ -60,6 +60,8 @@ public interface SnapshotStores {
      * @param members the members of the job's control group
      * @param timing the timing of the control group
      * @param isDurable whether the control group keeps its log in the node's storage
+     * @hidden
      */
+    @Internal
     record Home(NodeContext<?, ?> node, RaftGroups<?> groups, Membership members, Timing timing, boolean isDurable) {}
 }
