@@ -27,14 +27,13 @@ class SurfaceTest {
     /** Supported only because it encloses its settings. Its methods are internal, like the interface that it implements. */
     private static final String SETTINGS_HOLDER = "dev.gyre.stream.snapshot.ReplicatedSnapshots";
 
-    /** Marked as a whole although it has supported types, so the Javadoc cannot exclude it. */
-    private static final String PARTLY_INTERNAL = "dev.gyre.raft.core";
+    /** The package whose internal types have no markers of their own, and so appear in the Javadoc. */
+    private static final String MARKED_AS_A_WHOLE = "dev.gyre.raft.core";
 
     private static final Pattern MARKER = Pattern.compile("^ *@(dev\\.gyre\\.core\\.)?Internal\\b", Pattern.MULTILINE);
     private static final Pattern HIDDEN = Pattern.compile("\\* @hidden\\b");
     private static final Pattern HIDDEN_MARKER =
             Pattern.compile("(?s)\\* @hidden\\b(?:(?!\\*/).)*+\\*/\\s*(?:@[^\n]*\n *)*?@Internal\\b");
-    private static final Pattern EXCLUDED = Pattern.compile("<excludePackageNames>([^<]*)<");
 
     /** Matches a block of Java in Markdown or Org, and the file that it names. */
     private static final Pattern CODE = Pattern.compile(
@@ -160,23 +159,15 @@ class SurfaceTest {
                 .isEmpty();
     }
 
+    /** Maven's {@code excludePackageNames} has no effect on a package that a module exports. */
     @Test
-    void internalPackagesAreExcludedFromTheJavadoc() throws IOException {
-        var excluded = EXCLUDED.matcher(Files.readString(Project.file("pom.xml")))
-                .results()
-                .flatMap(names -> Stream.of(names.group(1).strip().split("\\s*[,:;]\\s*")))
-                .toList();
-        var internal = surface.exported().stream()
-                .filter(type -> type.getPackage().isAnnotatedWith(Internal.class))
-                .filter(type -> !type.getPackageName().equals(PARTLY_INTERNAL))
-                .toList();
-        assertThat(internal.stream().filter(surface::isListed))
-                .as("supported types in internal packages")
+    void typesAreMarkedOneByOneSoThatTheJavadocHidesThem() {
+        assertThat(surface.exported().stream()
+                        .filter(type -> surface.isMarked(type) && !type.isAnnotatedWith(Internal.class))
+                        .filter(type -> !type.getPackageName().equals(MARKED_AS_A_WHOLE))
+                        .map(JavaClass::getName))
+                .as("types that only their package marks: add @Internal and @hidden")
                 .isEmpty();
-        assertThat(excluded)
-                .as("excludePackageNames in the root pom.xml")
-                .hasSameElementsAs(
-                        internal.stream().map(JavaClass::getPackageName).distinct().toList());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.gyre.stream.exchange;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -14,7 +15,10 @@ import java.util.TreeSet;
  *
  * <p>Each assignment depends only on the previous one and the new set of workers, so every node can compute it from the
  * job's control log.
+ *
+ * @hidden
  */
+@Internal
 public final class Assignment {
     /** The number of key groups of a job that does not specify one. */
     public static final int DEFAULT_GROUPS = 1024;

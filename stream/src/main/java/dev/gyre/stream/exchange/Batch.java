@@ -1,5 +1,6 @@
 package dev.gyre.stream.exchange;
 
+import dev.gyre.core.Internal;
 import java.util.Arrays;
 import java.util.Objects;
 
@@ -13,7 +14,10 @@ import java.util.Objects;
  * <p>A batch {@linkplain #withLongKeys with long keys} stores its keys unboxed and may omit event times, so the
  * receiver has less to fetch from the sender's CPU cache. Code that is not performance-critical can call
  * {@link #asObjects} and handle only one form.
+ *
+ * @hidden
  */
+@Internal
 public final class Batch implements Records {
     /**
      * The usual capacity of a batch: large enough to amortize a transfer, and small enough to stay in a core's cache.

@@ -1,5 +1,6 @@
 package dev.gyre.stream.exchange;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.InvariantViolation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>This class is deterministic and not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class Intake {
     private final int me;
     private final int edges;

@@ -1,6 +1,13 @@
 package dev.gyre.stream.exchange;
 
-/** The kind of stages that send to an {@link Intake}, which determines how it behaves in a rescale. */
+import dev.gyre.core.Internal;
+
+/**
+ * The kind of stages that send to an {@link Intake}, which determines how it behaves in a rescale.
+ *
+ * @hidden
+ */
+@Internal
 public enum IntakeKind {
     /** Other stages of the same worker, as in a union. No key groups are awaited. */
     LOCAL,

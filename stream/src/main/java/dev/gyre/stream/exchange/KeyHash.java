@@ -1,5 +1,6 @@
 package dev.gyre.stream.exchange;
 
+import dev.gyre.core.Internal;
 import dev.gyre.stream.api.SubKey;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -27,7 +28,10 @@ import java.util.UUID;
  * constant, a date, time, duration, period or zone of {@code java.time}, a {@code Currency}, a {@code Locale}, or an
  * optional, a {@code List} or a record of these. A record is hashed by all its components, so it is rejected if its
  * {@code equals} turns out to ignore a difference between them.
+ *
+ * @hidden
  */
+@Internal
 public final class KeyHash {
     private KeyHash() {}
 

@@ -1,11 +1,16 @@
 package dev.gyre.stream.exchange;
 
+import dev.gyre.core.Internal;
+
 /**
  * A batch of records whose keys and values are primitive longs: the unboxed counterpart of {@link Batch}.
  *
  * <p>The key, the value and the event time of a record are adjacent in one array, so a loop over the batch needs only
  * one reference, and a record spans at most two cache lines. {@link #cells} is public for such loops.
+ *
+ * @hidden
  */
+@Internal
 public final class Numbers implements Records {
     /** The number of cells per record: its key, its value and its event time. */
     public static final int WIDTH = 3;

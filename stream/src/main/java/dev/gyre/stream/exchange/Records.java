@@ -1,6 +1,13 @@
 package dev.gyre.stream.exchange;
 
-/** A batch of records. One sender fills it, and it is not modified until its only receiver has read it. */
+import dev.gyre.core.Internal;
+
+/**
+ * A batch of records. One sender fills it, and it is not modified until its only receiver has read it.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface Records extends Item permits Batch, Numbers {
     /** Returns the number of records. */
     int size();

@@ -8,7 +8,4 @@
  * {@link Intake} merges the channels that arrive at one stage. In names here, {@code epoch} means a watermark and
  * {@code frontier} the current watermark. Everything in this package is deterministic.
  */
-@Internal
 package dev.gyre.stream.exchange;
-
-import dev.gyre.core.Internal;
