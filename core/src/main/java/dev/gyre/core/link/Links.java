@@ -1,5 +1,6 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,7 +29,9 @@ import java.util.random.RandomGenerator;
  * clock.
  *
  * @param <P> the payload type; a payload must not be modified after it is sent
+ * @hidden
  */
+@Internal
 public final class Links<P> {
     /** The version of the frame protocol. Both ends of a link must have the same one. */
     public static final int PROTOCOL = 1;
@@ -43,7 +46,9 @@ public final class Links<P> {
      *
      * @param name the node's name, of 1 to {@link LinkSettings#MAX_NAME_BYTES} bytes in UTF-8
      * @param incarnation a number, at least 1, that is greater at every restart of the node
+     * @hidden
      */
+    @Internal
     public record Self(String name, long incarnation) {
         /**
          * Creates an identity.
@@ -159,12 +164,20 @@ public final class Links<P> {
     /**
      * Sends a snapshot barrier using the channel's control credit. If it is not accepted, the caller must retry it or
      * abandon the epoch.
+     *
+     * @deprecated Send the barrier as a payload, with {@link #trySendControl}.
      */
+    @Deprecated(since = "0.3.0")
     public Sent trySendBarrier(String peer, String channel, Stamp stamp, long snapshot, long nowNanos) {
         return outTo(peer, channel, stamp, nowNanos, window -> window.addBarrier(channel, stamp, snapshot));
     }
 
-    /** Sends a barrier to each of {@code peers} independently, and returns the result for each peer. */
+    /**
+     * Sends a barrier to each of {@code peers} independently, and returns the result for each peer.
+     *
+     * @deprecated Send the barrier as a payload, with {@link #trySendControl} for each peer.
+     */
+    @Deprecated(since = "0.3.0")
     public SortedMap<String, Sent> trySendBarriers(
             Collection<String> peers, String channel, Stamp stamp, long snapshot, long nowNanos) {
         var outcomes = new TreeMap<String, Sent>();
@@ -258,7 +271,12 @@ public final class Links<P> {
         return drain(name -> name.startsWith(prefix), arrival -> !arrival.isBarrier(), nowNanos);
     }
 
-    /** Removes, consumes and returns the barriers that are at the head of their channels. */
+    /**
+     * Removes, consumes and returns the barriers that are at the head of their channels.
+     *
+     * @deprecated Send barriers with {@link #trySendControl}, and receive them with {@link #poll}.
+     */
+    @Deprecated(since = "0.3.0")
     public List<Arrival<P>> drainBarriers(long nowNanos) {
         return drain(name -> true, Arrival::isBarrier, nowNanos);
     }

@@ -1,5 +1,6 @@
 package dev.gyre.core.link;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 
 /**
@@ -11,7 +12,9 @@ import java.util.List;
  * @param frames the frames to send, in order; frames for a connection that is still being opened must be queued
  * @param disconnects the connections to close
  * @param events the notifications to handle
+ * @hidden
  */
+@Internal
 public record Output<P>(
         List<Connect> connects, List<Outgoing<P>> frames, List<Disconnect> disconnects, List<LinkEvent> events) {
     /**
@@ -20,7 +23,9 @@ public record Output<P>(
      * @param peer the node to connect to
      * @param address its address from the {@link AddressBook}
      * @param generation the number that identifies this connection
+     * @hidden
      */
+    @Internal
     public record Connect(String peer, String address, long generation) {}
 
     /**
@@ -29,7 +34,9 @@ public record Output<P>(
      *
      * @param to the peer
      * @param frame the frame to encode and transmit
+     * @hidden
      */
+    @Internal
     public record Outgoing<P>(String to, LinkFrame<P> frame) {}
 
     /**
@@ -39,6 +46,8 @@ public record Output<P>(
      * @param isOwn whether this node opened the connection
      * @param generation the number that identifies the connection
      * @param reason a description for logs
+     * @hidden
      */
+    @Internal
     public record Disconnect(String peer, boolean isOwn, long generation, String reason) {}
 }

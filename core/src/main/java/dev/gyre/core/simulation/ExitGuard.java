@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +16,10 @@ import java.util.stream.Collectors;
  *
  * <p>The JVM offers no way to refuse an exit. A shutdown hook therefore looks for a watched thread that is exiting
  * while it runs a node, reports it, and halts the JVM with another status. An exit from any other code is not affected.
+ *
+ * @hidden
  */
+@Internal
 public final class ExitGuard implements AutoCloseable {
     /** Holds one guard for each run that is in progress. */
     private static final Queue<ExitGuard> OPEN = new ConcurrentLinkedQueue<>();
@@ -34,7 +38,9 @@ public final class ExitGuard implements AutoCloseable {
      * @param node the id of the node
      * @param atNanos the virtual time of the call
      * @param stack the frames of the node's code that made the call, innermost first
+     * @hidden
      */
+    @Internal
     public record Exit(String node, long atNanos, List<StackTraceElement> stack) {
         /** Returns a sentence with the node and the time, followed by a line for each frame. */
         public String describe() {

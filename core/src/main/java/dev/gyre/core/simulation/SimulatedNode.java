@@ -2,6 +2,7 @@ package dev.gyre.core.simulation;
 
 import dev.gyre.core.Administration;
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Monitoring;
 import dev.gyre.core.Outcome;
@@ -32,7 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <M> the payload type of the service
  * @param <S> the signal type of the service
+ * @hidden
  */
+@Internal
 public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     /** The delay before background work runs, and again before its outcome reaches the node. */
     private static final Latency WORK = Latency.exponential(Duration.ofMillis(2));
@@ -43,11 +46,18 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
      * @param id the node's id
      * @param nodeIds the value of {@link dev.gyre.core.NodeContext#nodeIds}
      * @param arguments the value of {@link dev.gyre.core.NodeContext#arguments}
+     * @hidden
      */
+    @Internal
     public record Identity(String id, List<String> nodeIds, List<String> arguments) {}
 
-    /** A listener for the failures and disk activity of a node, which also selects the checks that apply to it. */
+    /**
+     * A listener for the failures and disk activity of a node, which also selects the checks that apply to it.
+     *
+     * @hidden
+     */
     @FunctionalInterface
+    @Internal
     public interface Watcher {
         /**
          * Called when the service throws an unexpected exception, or when its replica has diverged. After an
@@ -121,7 +131,9 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
      * @param factory creates the service at every start
      * @param streams the source of randomness for the service and the disk
      * @param watcher the listener for failures and disk events
+     * @hidden
      */
+    @Internal
     public record Builder<M, S>(
             Identity identity,
             Class<M> payloads,

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.StorageException;
 import java.util.List;
 import java.util.Locale;
@@ -17,7 +18,10 @@ import java.util.function.Consumer;
  *     new RaftLogPrinter(lines::add).print(reader, RaftLogPrinter.Selection.LAST);
  * }
  * }</pre>
+ *
+ * @hidden
  */
+@Internal
 public final class RaftLogPrinter {
     /** The maximum number of entries, and of batches, that one call prints. Select another range to see more. */
     public static final int MAX_LINES = 1000;
@@ -36,7 +40,9 @@ public final class RaftLogPrinter {
      * @param from the index of the first entry, or empty for the last {@link #DEFAULT_LINES} entries up to {@code to}
      * @param to the index of the last entry, or empty for the end of the log
      * @param hasBatches whether to print the batches as well
+     * @hidden
      */
+    @Internal
     public record Selection(OptionalLong from, OptionalLong to, boolean hasBatches) {
         /** The last {@link #DEFAULT_LINES} entries, without batches. */
         public static final Selection LAST = new Selection(OptionalLong.empty(), OptionalLong.empty(), false);

@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.raft.core.Membership;
@@ -18,7 +19,10 @@ import java.util.regex.Pattern;
  *
  * <p>With {@link FolderFiles} as the storage, the node may be running. Every method reads the files again. This class
  * is not thread-safe.
+ *
+ * @hidden
  */
+@Internal
 public final class RaftLogReader {
     /** Reads values of any size, because a log checks its codec's limit only when writing. */
     private static final EntryCodec<byte[]> BYTES = EntryCodec.bytes();
@@ -127,7 +131,9 @@ public final class RaftLogReader {
      * @param damages a description of each damage with its file and offset, including damage to data that is not needed
      * @param lack a description of the synced entries that would have to be fetched from other members, or empty if
      *     there are none
+     * @hidden
      */
+    @Internal
     public record Repair(List<String> damages, Optional<String> lack) {}
 
     /**

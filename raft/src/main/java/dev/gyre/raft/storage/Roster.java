@@ -1,5 +1,6 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,7 +12,9 @@ import java.util.Optional;
  * @param revision orders the rosters of one term
  * @param membershipIndex the index of the membership that it describes
  * @param members the record of each member
+ * @hidden
  */
+@Internal
 public record Roster(long term, long revision, long membershipIndex, List<Member> members) {
     /** The roster of a log that has none. */
     public static final Roster NONE = new Roster(0, 0, 0, List.of());
@@ -27,7 +30,9 @@ public record Roster(long term, long revision, long membershipIndex, List<Member
      * @param id the member's id
      * @param address where it listens, as {@code host:port}; empty if that is unknown or the host uses no addresses
      * @param floor the least that it is known to have stored
+     * @hidden
      */
+    @Internal
     public record Member(String id, String address, Floor floor) {}
 
     /**
@@ -35,7 +40,9 @@ public record Roster(long term, long revision, long membershipIndex, List<Member
      *
      * @param term a term that it has reached
      * @param index the index of a committed entry that it has acknowledged
+     * @hidden
      */
+    @Internal
     public record Floor(long term, long index) {
         /** The floor of a member about which nothing is known. */
         public static final Floor NONE = new Floor(0, 0);

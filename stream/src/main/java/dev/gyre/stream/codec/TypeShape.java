@@ -1,5 +1,6 @@
 package dev.gyre.stream.codec;
 
+import dev.gyre.core.Internal;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -14,9 +15,16 @@ import java.util.stream.IntStream;
  *
  * @param members the components of a record in their order, the fields of a bean sorted by name, or the constants of an
  *     enum; empty for a class with a codec
+ * @hidden
  */
+@Internal
 public record TypeShape(Kind kind, List<Member> members) {
-    /** The ways in which a registered type is serialized. */
+    /**
+     * The ways in which a registered type is serialized.
+     *
+     * @hidden
+     */
+    @Internal
     public enum Kind {
         RECORD,
         BEAN,
@@ -30,7 +38,9 @@ public record TypeShape(Kind kind, List<Member> members) {
      * @param type the declared type, in registered or else simple names, such as {@code List<Item>}; empty for a
      *     constant
      * @param isOptional whether values that were stored without this member can be read
+     * @hidden
      */
+    @Internal
     public record Member(String name, String type, boolean isOptional) {}
 
     static TypeShape of(RegisteredType form, Types types) {

@@ -1,9 +1,15 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
-/** Internal. A snapshot or a rescale that is in progress. A job has at most one at a time. */
+/**
+ * Internal. A snapshot or a rescale that is in progress. A job has at most one at a time.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface Operation {
     /** Returns the id of the user's request, or empty if the coordinator started the operation by itself. */
     Optional<String> request();
@@ -34,7 +40,9 @@ public sealed interface Operation {
      * @param suspends whether committing the snapshot ends the generation: it suspends the job on request, and
      *     otherwise switches it to another program
      * @param request the id of the user's request, if there is one
+     * @hidden
      */
+    @Internal
     record Snapshot(
             long snapshot,
             long version,
@@ -64,7 +72,9 @@ public sealed interface Operation {
      * @param participants the union of the old and the new workers, in ascending order
      * @param partitions the future worker of each partition that was unfinished when the rescale began
      * @param request the id of the user's request, if there is one
+     * @hidden
      */
+    @Internal
     record Rescaling(
             long version,
             List<Integer> workers,

@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -7,21 +8,28 @@ import java.util.Optional;
  * Internal. A message from a worker to the {@link Coordinator}. Reports may be lost, delayed or duplicated, so a worker
  * repeats those that still hold when it receives a {@link Solicitation}. The coordinator ignores reports of any
  * generation but the current one.
+ *
+ * @hidden
  */
+@Internal
 public sealed interface Report {
     /**
      * A heartbeat. Every worker, including a spare one, sends several per heartbeat timeout.
      *
      * @param worker the number of the worker
      * @param incarnation its current incarnation; a worker that learns that it was declared lost picks a higher one
+     * @hidden
      */
+    @Internal
     record Alive(int worker, long incarnation) implements Report {}
 
     /**
      * The worker has restored its state and is processing records.
      *
      * @param generation the worker's generation
+     * @hidden
      */
+    @Internal
     record Ready(long generation) implements Report {}
 
     /**
@@ -30,7 +38,9 @@ public sealed interface Report {
      * @param generation the worker's generation
      * @param snapshot the id of the snapshot
      * @param part the part that was stored
+     * @hidden
      */
+    @Internal
     record SnapshotTaken(long generation, long snapshot, SnapshotPart part) implements Report {}
 
     /**
@@ -39,7 +49,9 @@ public sealed interface Report {
      *
      * @param generation the worker's generation
      * @param snapshot the id of the committed snapshot
+     * @hidden
      */
+    @Internal
     record Shown(long generation, long snapshot) implements Report {}
 
     /**
@@ -48,7 +60,9 @@ public sealed interface Report {
      * @param generation the worker's generation
      * @param snapshot the id of the snapshot
      * @param reason why the part cannot be stored
+     * @hidden
      */
+    @Internal
     record SnapshotFailed(long generation, long snapshot, String reason) implements Report {}
 
     /**
@@ -56,7 +70,9 @@ public sealed interface Report {
      *
      * @param generation the worker's generation
      * @param version the version of the new assignment
+     * @hidden
      */
+    @Internal
     record RescaleDone(long generation, long version) implements Report {}
 
     /**
@@ -66,7 +82,9 @@ public sealed interface Report {
      * @param source the name of the source
      * @param partitions the names of all its partitions
      * @param closed whether the source has no further partitions to discover
+     * @hidden
      */
+    @Internal
     record PartitionsListed(long generation, String source, List<String> partitions, boolean closed)
             implements Report {}
 
@@ -76,7 +94,9 @@ public sealed interface Report {
      * @param generation the worker's generation
      * @param source the name of the source
      * @param partition the name of the partition
+     * @hidden
      */
+    @Internal
     record PartitionFinished(long generation, String source, String partition) implements Report {}
 
     /**
@@ -84,7 +104,9 @@ public sealed interface Report {
      *
      * @param generation the worker's generation
      * @param version the version of the current assignment; a rescale can bring more work, so it needs a new report
+     * @hidden
      */
+    @Internal
     record Ended(long generation, long version) implements Report {}
 
     /**
@@ -93,7 +115,9 @@ public sealed interface Report {
      * @param generation the worker's generation
      * @param reason a description of the failure
      * @param isPermanent present and true if a restart would fail too, in which case no new generation starts
+     * @hidden
      */
+    @Internal
     record Failed(long generation, String reason, Optional<Boolean> isPermanent) implements Report {
         /** Creates the report of a failure that a restart may fix. */
         public Failed(long generation, String reason) {

@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Internal;
 import java.util.Optional;
 
 /**
@@ -9,9 +10,16 @@ import java.util.Optional;
  * @param request the id of the request
  * @param status how far the request has progressed
  * @param detail the description of the result or the failure, for the user
+ * @hidden
  */
+@Internal
 public record RequestState(String request, Status status, String detail) {
-    /** The progress of a request. */
+    /**
+     * The progress of a request.
+     *
+     * @hidden
+     */
+    @Internal
     public enum Status {
         /** The operation is in progress. */
         PENDING,

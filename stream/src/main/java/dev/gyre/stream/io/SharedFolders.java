@@ -1,5 +1,6 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.Internal;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import java.nio.ByteBuffer;
@@ -15,7 +16,10 @@ import java.util.Optional;
  * Internal. The folders of {@link TextFiles} as one machine sees them, with which the nodes of a cluster check that they
  * share them. All methods of the returned objects block on file I/O, and throw a
  * {@link dev.gyre.core.StorageException} if it fails.
+ *
+ * @hidden
  */
+@Internal
 public final class SharedFolders {
     private SharedFolders() {}
 
@@ -37,7 +41,12 @@ public final class SharedFolders {
         };
     }
 
-    /** The files of a source. */
+    /**
+     * The files of a source.
+     *
+     * @hidden
+     */
+    @Internal
     public interface Input {
         /** Returns the folder that contains the files. */
         Path folder();
@@ -53,7 +62,12 @@ public final class SharedFolders {
         boolean exists(String partition);
     }
 
-    /** The folder of a transactional sink, in which each node leaves a hidden file for the others to find. */
+    /**
+     * The folder of a transactional sink, in which each node leaves a hidden file for the others to find.
+     *
+     * @hidden
+     */
+    @Internal
     public static final class Output {
         private final Path folder;
         private final PartFileNames names;

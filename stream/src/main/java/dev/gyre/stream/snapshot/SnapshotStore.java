@@ -1,6 +1,7 @@
 package dev.gyre.stream.snapshot;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
@@ -18,7 +19,10 @@ import java.util.List;
  * <p>A request whose outcome is {@linkplain dev.gyre.core.Outcome.Failed failed} had no effect. One whose outcome is
  * {@linkplain dev.gyre.core.Outcome.Unknown unknown} may have had one; the caller then treats the object as not stored,
  * and does not reuse its name. A store that is full fails with {@link ErrorCode#TEMPORARILY_UNAVAILABLE}.
+ *
+ * @hidden
  */
+@Internal
 public interface SnapshotStore {
     /** The error code of a read whose bytes differ from those that were written. */
     ErrorCode DAMAGED = new ErrorCode(1410);
@@ -42,7 +46,12 @@ public interface SnapshotStore {
         return new BufferedObjectWriter(this, Storage.checkName(name));
     }
 
-    /** An incremental write of one object, which must be ended with {@link #finish} or {@link #giveUp}. */
+    /**
+     * An incremental write of one object, which must be ended with {@link #finish} or {@link #giveUp}.
+     *
+     * @hidden
+     */
+    @Internal
     interface Writing {
         /**
          * Appends bytes without blocking. To bound memory, the caller should limit the number of incomplete promises.
@@ -125,7 +134,9 @@ public interface SnapshotStore {
      *
      * @param name the name of the object
      * @param size its size in bytes
+     * @hidden
      */
+    @Internal
     record Stored(String name, long size) {}
 
     /**
@@ -133,6 +144,8 @@ public interface SnapshotStore {
      *
      * @param name the name of the object
      * @param wasThere whether the object existed
+     * @hidden
      */
+    @Internal
     record Deleted(String name, boolean wasThere) {}
 }
