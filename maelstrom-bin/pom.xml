@@ -73,8 +73,9 @@
 
   <profiles>
     <profile>
-      <!-- The rules tests read the classes of the connectors from their folders. These dependencies have Maven build them
-           first, and add nothing to the class path. The launchers' build skips the tests, and so the connectors too. -->
+      <!-- The rules tests read the classes of the connectors from their folders. These three modules depend on all
+           other connectors, so Maven builds them all first. They add nothing to the class path. The launchers' build skips the
+           tests, and so the connectors too. -->
       <id>rules</id>
       <activation>
         <property>
@@ -85,46 +86,7 @@
       <dependencies>
         <dependency>
           <groupId>dev.gyre</groupId>
-          <artifactId>gyre-kafka</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>dev.gyre</groupId>
-          <artifactId>gyre-jdbc</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>dev.gyre</groupId>
-          <artifactId>gyre-formats</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>dev.gyre</groupId>
-          <artifactId>gyre-s3</artifactId>
+          <artifactId>gyre-orders</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>
@@ -138,19 +100,6 @@
         <dependency>
           <groupId>dev.gyre</groupId>
           <artifactId>gyre-rocksdb</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>dev.gyre</groupId>
-          <artifactId>gyre-flink</artifactId>
           <version>${project.version}</version>
           <type>pom</type>
           <scope>test</scope>

@@ -26,24 +26,6 @@
       <version>${project.version}</version>
       <type>pom</type>
     </dependency>
-    <dependency>
-      <groupId>dev.gyre</groupId>
-      <artifactId>gyre-orders</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>dev.gyre</groupId>
-      <artifactId>gyre-operator</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
-    <dependency>
-      <groupId>dev.gyre</groupId>
-      <artifactId>gyre-rocksdb</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-    </dependency>
   </dependencies>
 
   <profiles>
