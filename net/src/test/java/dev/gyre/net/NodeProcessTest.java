@@ -11,6 +11,7 @@ import dev.gyre.core.Service;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.Node;
 import dev.gyre.net.testing.LineClient;
+import dev.gyre.testsupport.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -151,11 +152,12 @@ class NodeProcessTest {
     }
 
     @Test
+    @Slow
     void tenThousandIdleClientsAndAHundredBusyOnesAreServedInASmallHeap(@TempDir Path folder) throws Exception {
         var system = ManagementFactory.getOperatingSystemMXBean();
         assumeTrue(
                 system instanceof UnixOperatingSystemMXBean unix && unix.getMaxFileDescriptorCount() > 11_000,
-                "needs ulimit -n above 11,000");
+                "too few files may be open. Raise \"ulimit -n\" above 11,000");
         var process = start(folder, "--listen", "localhost:0");
         List<LineClient> idle = new ArrayList<>();
         try (var threads = Executors.newCachedThreadPool()) {

@@ -6,6 +6,7 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -217,6 +218,7 @@ class LocalJobTest {
     }
 
     @Test
+    @Slow
     void rehearsalLeavesNothingBehind() throws InterruptedException {
         var before = Thread.getAllStackTraces().keySet();
         LocalJob.rehearse();

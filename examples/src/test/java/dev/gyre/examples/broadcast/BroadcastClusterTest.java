@@ -14,6 +14,7 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.broadcast.BroadcastNode.Msg;
 import dev.gyre.examples.broadcast.BroadcastNode.Signal;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -29,6 +30,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many nodes: in virtual time, where they are cut off and their messages counted, and over the wire. */
 final class BroadcastClusterTest {
+    private static final Seeds SEEDS = Seeds.of(10, 200);
+
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private static Options options(String... flags) {
@@ -93,7 +96,7 @@ final class BroadcastClusterTest {
         cluster(9, factory(options("--topology", topology, "--batch-ms", "50")))
                 .latency(Latency.exponential(Duration.ofMillis(100)))
                 .faults(FaultKind.WITHOUT_CRASHES)
-                .sweep(1, 50, run -> {
+                .sweep(SEEDS.first(), SEEDS.count(), run -> {
                     var client = run.client();
                     var count = new AtomicInteger();
                     run.every(

@@ -13,6 +13,7 @@ import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.broadcast.BroadcastNode.Msg;
 import dev.gyre.examples.broadcast.BroadcastNode.Signal;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -22,6 +23,8 @@ import org.mockito.Mockito;
 
 /** The node under all usual faults, crashes and failing disks among them: nothing that was acknowledged is lost. */
 final class BroadcastCrashTest {
+    private static final Seeds SEEDS = Seeds.of(10, 200);
+
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Options STAR = new Options(Duration.ofMillis(50), Optional.of(Topology.star()));
 
@@ -49,7 +52,7 @@ final class BroadcastCrashTest {
 
     @Test
     void nothingAcknowledgedIsLostThoughNodesCrashAndDisksFail() {
-        cluster(node -> new BroadcastNode(node, STAR)).sweep(1, 50, BroadcastCrashTest::everyNodeHasAllInTheEnd);
+        cluster(node -> new BroadcastNode(node, STAR)).sweep(SEEDS.first(), SEEDS.count(), BroadcastCrashTest::everyNodeHasAllInTheEnd);
     }
 
     @Test

@@ -30,6 +30,7 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.counter.GCounterNode.Msg;
 import dev.gyre.examples.counter.GCounterNode.Signal;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -42,6 +43,8 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 final class GCounterNodeTest {
+    private static final Seeds SEEDS = Seeds.of(10, 200);
+
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private static Simulation<Msg, Signal> cluster() {
@@ -125,7 +128,7 @@ final class GCounterNodeTest {
 
     @Test
     void everythingIsCountedUnderEveryFaultButCrashes() {
-        cluster().faults(FaultKind.WITHOUT_CRASHES).sweep(1, 50, GCounterNodeTest::everythingIsCounted);
+        cluster().faults(FaultKind.WITHOUT_CRASHES).sweep(SEEDS.first(), SEEDS.count(), GCounterNodeTest::everythingIsCounted);
     }
 
     @Test
@@ -133,13 +136,13 @@ final class GCounterNodeTest {
         cluster(0.05, Duration.ofSeconds(30))
                 .latency(Latency.exponential(Duration.ofMillis(150)))
                 .faults(FaultPlan.NONE)
-                .sweep(1, 50, GCounterNodeTest::everythingIsCounted);
+                .sweep(SEEDS.first(), SEEDS.count(), GCounterNodeTest::everythingIsCounted);
     }
 
     /** What crashes take with them are additions that were not acknowledged. */
     @Test
     void acknowledgedAdditionsSurviveCrashes() {
-        cluster().sweep(1, 50, run -> {
+        cluster().sweep(SEEDS.first(), SEEDS.count(), run -> {
             var all = new AtomicLong();
             var acknowledged = new AtomicLong();
             run.every(Duration.ofMillis(100), () -> {

@@ -23,6 +23,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.counter.PnCounterNode.Msg;
 import dev.gyre.examples.counter.PnCounterNode.Signal;
 import dev.gyre.examples.counter.PnCounterNode.Sums;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,8 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 final class PnCounterNodeTest {
+    private static final Seeds SEEDS = Seeds.of(10, 200);
+
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final Network<Msg> network = mock();
@@ -113,7 +116,7 @@ final class PnCounterNodeTest {
         Simulation.of(Msg.class, PnCounterNode::new)
                 .nodes(5)
                 .faults(FaultKind.WITHOUT_CRASHES)
-                .sweep(1, 50, run -> {
+                .sweep(SEEDS.first(), SEEDS.count(), run -> {
                     var client = run.client();
                     var expected = new AtomicLong();
                     run.every(Duration.ofMillis(50), () -> {
@@ -133,7 +136,7 @@ final class PnCounterNodeTest {
                 .faults(plan)
                 .chaos(SECOND.multipliedBy(10))
                 .settle(SECOND.multipliedBy(5))
-                .sweep(1, 20, run -> {
+                .sweep(SEEDS.first(), SEEDS.count(), run -> {
                     var client = run.client();
                     var expected = new AtomicLong();
                     run.every(Duration.ofMillis(20), () -> {

@@ -21,6 +21,7 @@ import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.examples.gset.GSetNode.Msg;
 import dev.gyre.examples.gset.GSetNode.Signal;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -32,6 +33,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class GSetNodeTest {
+    private static final Seeds SEEDS = Seeds.of(10, 200);
+
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private final Network<Msg> network = mock();
@@ -114,7 +117,7 @@ final class GSetNodeTest {
                 .faults(FaultPlan.NONE.with(Duration.ZERO, allAlone))
                 .chaos(Duration.ofSeconds(10))
                 .settle(Duration.ofSeconds(5))
-                .sweep(1, 20, run -> {
+                .sweep(SEEDS.first(), SEEDS.count(), run -> {
                     var client = run.client();
                     var next = new AtomicLong();
                     run.every(Duration.ofMillis(100), () -> {

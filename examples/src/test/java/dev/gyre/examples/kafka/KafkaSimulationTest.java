@@ -8,12 +8,15 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.Processes;
 import dev.gyre.examples.kafka.KafkaNode.Msg;
+import dev.gyre.testsupport.Seeds;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** The logs under every fault that nodes without a disk can survive. */
 final class KafkaSimulationTest {
+    private static final Seeds SEEDS = Seeds.of(10, 200);
+
     private static Simulation<Msg, Void> cluster(int nodes) {
         return Simulation.of(Msg.class, KafkaNode::new).nodes(nodes).chaos(Processes.CHAOS);
     }
@@ -52,7 +55,7 @@ final class KafkaSimulationTest {
 
     @Test
     void nothingIsLostDoubledSkippedOrTakenBack() {
-        cluster(3).faults(FaultKind.WITHOUT_CRASHES).sweep(1, 50, KafkaSimulationTest::logsHold);
+        cluster(3).faults(FaultKind.WITHOUT_CRASHES).sweep(SEEDS.first(), SEEDS.count(), KafkaSimulationTest::logsHold);
         cluster(3).faults(FaultKind.WITHOUT_CRASHES).verify(51, KafkaSimulationTest::logsHold);
     }
 

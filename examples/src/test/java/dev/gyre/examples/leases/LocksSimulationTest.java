@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link Contention} under all faults and changes of membership. */
 final class LocksSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(20, 500);
+    private static final Seeds SEEDS = Seeds.of(8, 500);
 
     private static void sweep(ReplicaSpec<Command, Reply, ?> spec) {
         Simulation.of(ReplicaProtocol.class, ReplicaService.factory(spec))

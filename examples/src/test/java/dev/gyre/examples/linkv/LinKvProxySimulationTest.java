@@ -11,11 +11,14 @@ import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.examples.Processes;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The proxy under every fault: it keeps nothing, so crashes are no worse than the rest. */
 final class LinKvProxySimulationTest {
+    private static final Seeds SEEDS = Seeds.of(10, 200);
+
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
     private static Simulation<KvMessage, Void> cluster() {
@@ -27,13 +30,13 @@ final class LinKvProxySimulationTest {
 
     @Test
     void keysAreLinearizableUnderEveryFault() {
-        cluster().sweep(1, 50, KvScenario::keysAreLinearizableAndServed);
+        cluster().sweep(SEEDS.first(), SEEDS.count(), KvScenario::keysAreLinearizableAndServed);
         cluster().verify(51, KvScenario::keysAreLinearizableAndServed);
     }
 
     @Test
     void keysAreLinearizableWhenRepliesComeTooLate() {
-        cluster().latency(Latency.exponential(Duration.ofMillis(300))).sweep(1, 20, KvScenario::keysAreLinearizable);
+        cluster().latency(Latency.exponential(Duration.ofMillis(300))).sweep(SEEDS.first(), SEEDS.count(), KvScenario::keysAreLinearizable);
     }
 
     @Test

@@ -13,6 +13,7 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.Processes;
 import dev.gyre.examples.lock.LockNode.Msg;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** The lock under every fault: nodes keep nothing, so crashes are no worse than the rest. */
 final class LockSimulationTest {
+    private static final Seeds SEEDS = Seeds.of(10, 200);
+
     private static Simulation<Msg, Void> cluster() {
         return Simulation.of(Msg.class, LockNode::new)
                 .with("lin-kv", KvMessage.class, LinKvService::new)
@@ -29,13 +32,13 @@ final class LockSimulationTest {
 
     @Test
     void lockHasOneHolderAtATimeUnderEveryFault() {
-        cluster().sweep(1, 50, LockScenario::oneHolderAtATimeAndServed);
+        cluster().sweep(SEEDS.first(), SEEDS.count(), LockScenario::oneHolderAtATimeAndServed);
         cluster().verify(51, LockScenario::oneHolderAtATimeAndServed);
     }
 
     @Test
     void lockHasOneHolderAtATimeWhenRepliesComeTooLate() {
-        cluster().latency(Latency.exponential(Duration.ofMillis(300))).sweep(1, 20, LockScenario::oneHolderAtATime);
+        cluster().latency(Latency.exponential(Duration.ofMillis(300))).sweep(SEEDS.first(), SEEDS.count(), LockScenario::oneHolderAtATime);
     }
 
     @Test

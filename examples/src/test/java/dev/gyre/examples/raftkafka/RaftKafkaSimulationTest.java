@@ -11,6 +11,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.Processes;
 import dev.gyre.examples.kafka.KafkaScenario;
 import dev.gyre.examples.raftkafka.RaftKafkaNode.Msg;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,8 @@ import org.junit.jupiter.api.Test;
 
 /** The logs under every fault, crashes and those of disks among them. */
 final class RaftKafkaSimulationTest {
+    private static final Seeds SEEDS = Seeds.of(4, 100);
+
     private static final Duration SECOND = Duration.ofSeconds(1);
 
     private static Simulation<Msg, ?> cluster(int nodes) {
@@ -60,7 +63,7 @@ final class RaftKafkaSimulationTest {
 
     @Test
     void nothingIsLostDoubledSkippedOrTakenBack() {
-        cluster(3).sweep(1, 40, RaftKafkaSimulationTest::logsHold);
+        cluster(3).sweep(SEEDS.first(), SEEDS.count(), RaftKafkaSimulationTest::logsHold);
         cluster(3).verify(41, RaftKafkaSimulationTest::logsHold);
     }
 
@@ -107,6 +110,6 @@ final class RaftKafkaSimulationTest {
 
     @Test
     void pollsAndListsShowWhatWasAnsweredBeforeWhereverTheyAreAsked() {
-        cluster(3).sweep(1, 20, RaftKafkaSimulationTest::nothingAnsweredIsEverMissing);
+        cluster(3).sweep(SEEDS.first(), SEEDS.count(), RaftKafkaSimulationTest::nothingAnsweredIsEverMissing);
     }
 }

@@ -5,23 +5,26 @@ import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.examples.Processes;
 import dev.gyre.examples.linkv.KvScenario;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The store under every fault, crashes and those of disks among them. */
 final class RaftKvSimulationTest {
+    private static final Seeds SEEDS = Seeds.of(4, 100);
+
     private static Simulation<KvMessage, ?> cluster() {
         return Simulation.of(KvMessage.class, RaftKvNode::new).chaos(Processes.CHAOS);
     }
 
     @Test
     void keysAreLinearizableUnderEveryFault() {
-        cluster().sweep(1, 40, KvScenario::keysAreLinearizableAndServed);
+        cluster().sweep(SEEDS.first(), SEEDS.count(), KvScenario::keysAreLinearizableAndServed);
         cluster().verify(41, KvScenario::keysAreLinearizableAndServed);
     }
 
     @Test
     void keysAreLinearizableWhenRepliesComeTooLate() {
-        cluster().latency(Latency.exponential(Duration.ofMillis(100))).sweep(1, 20, KvScenario::keysAreLinearizable);
+        cluster().latency(Latency.exponential(Duration.ofMillis(100))).sweep(SEEDS.first(), SEEDS.count(), KvScenario::keysAreLinearizable);
     }
 }

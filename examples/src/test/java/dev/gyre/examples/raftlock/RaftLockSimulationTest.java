@@ -5,23 +5,26 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.examples.Processes;
 import dev.gyre.examples.lock.LockNode.Msg;
 import dev.gyre.examples.lock.LockScenario;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The lock under every fault, crashes and those of disks among them. */
 final class RaftLockSimulationTest {
+    private static final Seeds SEEDS = Seeds.of(4, 100);
+
     private static Simulation<Msg, ?> cluster() {
         return Simulation.of(Msg.class, RaftLockNode::new).chaos(Processes.CHAOS);
     }
 
     @Test
     void lockHasOneHolderAtATimeUnderEveryFault() {
-        cluster().sweep(1, 40, LockScenario::oneHolderAtATimeAndServed);
+        cluster().sweep(SEEDS.first(), SEEDS.count(), LockScenario::oneHolderAtATimeAndServed);
         cluster().verify(41, LockScenario::oneHolderAtATimeAndServed);
     }
 
     @Test
     void lockHasOneHolderAtATimeWhenRepliesComeTooLate() {
-        cluster().latency(Latency.exponential(Duration.ofMillis(100))).sweep(1, 20, LockScenario::oneHolderAtATime);
+        cluster().latency(Latency.exponential(Duration.ofMillis(100))).sweep(SEEDS.first(), SEEDS.count(), LockScenario::oneHolderAtATime);
     }
 }

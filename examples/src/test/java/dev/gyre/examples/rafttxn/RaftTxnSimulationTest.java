@@ -14,6 +14,7 @@ import dev.gyre.examples.Processes;
 import dev.gyre.examples.rafttxn.RaftTxnNode.Kind;
 import dev.gyre.examples.rafttxn.RaftTxnNode.Msg;
 import dev.gyre.examples.rafttxn.RaftTxnNode.Op;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.Test;
 
 /** The lists under every fault, crashes and those of disks among them. */
 final class RaftTxnSimulationTest {
+    private static final Seeds SEEDS = Seeds.of(4, 100);
+
     private static final int KEYS = 5;
 
     private static Simulation<Msg, ?> cluster(int nodes) {
@@ -90,7 +93,7 @@ final class RaftTxnSimulationTest {
 
     @Test
     void transactionsAreStrictSerializableUnderEveryFault() {
-        cluster(3).sweep(1, 40, RaftTxnSimulationTest::transactionsAreStrictSerializable);
+        cluster(3).sweep(SEEDS.first(), SEEDS.count(), RaftTxnSimulationTest::transactionsAreStrictSerializable);
         cluster(3).verify(41, RaftTxnSimulationTest::transactionsAreStrictSerializable);
     }
 

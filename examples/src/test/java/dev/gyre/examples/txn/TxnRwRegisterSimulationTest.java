@@ -18,6 +18,7 @@ import dev.gyre.examples.txn.TxnRwRegisterNode.Kind;
 import dev.gyre.examples.txn.TxnRwRegisterNode.Msg;
 import dev.gyre.examples.txn.TxnRwRegisterNode.Op;
 import dev.gyre.examples.txn.TxnRwRegisterNode.Signal;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -31,6 +32,8 @@ import org.junit.jupiter.api.Test;
 
 /** The registers under every fault that replicas without a disk can survive. */
 final class TxnRwRegisterSimulationTest {
+    private static final Seeds SEEDS = Seeds.of(10, 200);
+
     private static final int KEYS = 5;
 
     /** Clients stay with their replicas, each of which knows but newer and newer versions: so each meets them in their order. */
@@ -108,14 +111,14 @@ final class TxnRwRegisterSimulationTest {
 
     @Test
     void replicasAreReadCommittedAndAgreeInTheEnd() {
-        cluster().faults(FaultKind.WITHOUT_CRASHES).sweep(1, 50, TxnRwRegisterSimulationTest::committedAloneIsRead);
+        cluster().faults(FaultKind.WITHOUT_CRASHES).sweep(SEEDS.first(), SEEDS.count(), TxnRwRegisterSimulationTest::committedAloneIsRead);
         cluster().faults(FaultKind.WITHOUT_CRASHES).verify(51, TxnRwRegisterSimulationTest::committedAloneIsRead);
     }
 
     @Test
     void everyTransactionIsServedWhateverTheNetworkDoes() {
         var network = Set.copyOf(EnumSet.range(FaultKind.PARTITION, FaultKind.DUPLICATION));
-        cluster().faults(network).sweep(1, 20, run -> {
+        cluster().faults(network).sweep(SEEDS.first(), SEEDS.count(), run -> {
             var processes = transactions(run);
             run.check(() ->
                     assertThat(processes.history()).hasSizeGreaterThan(500).allMatch(Operation::isOk));

@@ -15,6 +15,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.host.StreamCluster;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.examples.uniqueids.UniqueIdsNode.Msg;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.OptionalLong;
@@ -22,6 +23,8 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 final class UniqueIdsNodeTest {
+    private static final Seeds SEEDS = Seeds.of(10, 200);
+
     @Test
     void idIsTheNodesNameItsRandomNumberAndACount() {
         NodeContext<Msg, Void> context = mock();
@@ -42,7 +45,7 @@ final class UniqueIdsNodeTest {
 
     @Test
     void noIdIsThereTwiceUnderEveryFaultAlsoWhenNodesAreStartedAgain() {
-        Simulation.of(Msg.class, UniqueIdsNode::new).sweep(1, 50, run -> {
+        Simulation.of(Msg.class, UniqueIdsNode::new).sweep(SEEDS.first(), SEEDS.count(), run -> {
             var client = run.client();
             var ids = new HashSet<Msg>();
             run.every(

@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.examples.wordcount.WordCountNode;
+import dev.gyre.testsupport.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ class DemoCommandTest extends CommandLineTest {
     private static final String TEXT = "To be, or not to be: that is the question.\n";
 
     @Test
+    @Soak
     void aTextIsCountedByProcessesAndTheTotalsAreThoseOfAPlainCount() throws Exception {
         Files.writeString(folder().resolve("text"), TEXT.repeat(200));
         node("");
@@ -30,6 +32,7 @@ class DemoCommandTest extends CommandLineTest {
     }
 
     @Test
+    @Soak
     void totalsThatAreWrongAreNamedAndTheExitCodeIsOne() throws Exception {
         Files.writeString(folder().resolve("text"), TEXT.repeat(200));
         Files.writeString(

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.examples.raftkv.RaftKvNode;
 import dev.gyre.maelstrom.process.ProcessSpec;
+import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,6 +41,7 @@ class RaftKillTest {
     }
 
     @Test
+    @Slow
     void nothingIsLostWhenNodesAreKilledUnderLoad() throws InterruptedException {
         var settings = new KillRun.Settings(4, 3, 1, 0, 3, 0, 2);
 
@@ -46,6 +49,7 @@ class RaftKillTest {
     }
 
     @Test
+    @Soak
     void nodeThatIsAloneLosesNothing() throws InterruptedException {
         var settings = new KillRun.Settings(3, 1, 0.5, 100, 3, 500, 3);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // by JUnit
 @Needs(Program.GIT)
+@Slow
 class ReleasedFaultsTest {
     private static final String RESTARTED_COUNT = " has too much: by \\w+: sensor \\d has 1 readings";
     private static final String CONTRADICTION = "has results that contradict each other";

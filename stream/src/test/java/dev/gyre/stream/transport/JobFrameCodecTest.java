@@ -19,6 +19,7 @@ import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.window.PreAggregatedValue;
 import dev.gyre.stream.worker.WindowRescaleTest;
+import dev.gyre.testsupport.Seeds;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ class JobFrameCodecTest {
     private static List<byte[]> sent() {
         var codec = WindowRescaleTest.codec();
         var byKind = new TreeMap<String, List<byte[]>>();
-        for (long seed = 1; seed <= 40; seed++) {
+        Seeds.of(10, 400).forEach(seed -> {
             WindowRescaleTest.run(seed, frame -> {
                 var bytes = codec.encode(frame);
                 var kind = frame instanceof Frame.Channel channel
@@ -58,7 +59,7 @@ class JobFrameCodecTest {
                 }
                 return frame;
             });
-        }
+        });
         assertThat(byKind.keySet())
                 .contains("Batch1", "Epoch1", "Marker1", "End1", "Goodbye1", "HandOverDone", "Partition", "Left");
         assertThat(byKind.keySet().stream().filter(kind -> kind.startsWith("state of")))
@@ -91,14 +92,14 @@ class JobFrameCodecTest {
     @Test
     void framesWithAnyValuesSurvive() {
         var any = WindowRescaleTest.codec(RandomValues.TYPES);
-        for (long seed = 1; seed <= 1500; seed++) {
+        Seeds.of(500, 10_000).forEach(seed -> {
             var frame = frame(new Random(seed), new RandomValues(seed));
             var back = any.decode(ByteBuffer.wrap(any.encode(frame)).asReadOnlyBuffer());
             assertThat(plain(back)).as("seed %d", seed).isEqualTo(plain(frame));
             if (frame instanceof Frame.Piece piece) {
                 assertThat(any.encode(piece)).as("seed %d", seed).hasSize(JobFrameCodec.sizeBytes(piece));
             }
-        }
+        });
     }
 
     private static Frame frame(Random random, RandomValues values) {
