@@ -20,6 +20,7 @@ import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -41,9 +42,15 @@ class PendingOutputTest {
     /** The most records that two senders have in flight to one receiver. */
     private static final int IN_FLIGHT = 2 * (16 + 2) * BATCH;
 
+    /**
+     * The interval at which the snapshot store completes its operations. The sources can emit all their records in that
+     * time, so only backpressure limits what the sinks hold. With a fast store, frequent snapshots would do so too.
+     */
+    private static final Duration STORE_INTERVAL = Duration.ofMillis(100);
+
     private static final Optional<Duration> HOURLY = Optional.of(Duration.ofHours(1));
 
-    private final AtomicLong shown = new AtomicLong();
+    private final AtomicLong committedRecords = new AtomicLong();
     private final AtomicLong mostHeld = new AtomicLong();
     private final TreeSet<Long> snapshots = new TreeSet<>();
 
@@ -112,7 +119,7 @@ class PendingOutputTest {
         @Override
         public void committed(long snapshot) {
             long upTo = writtenAt.getOrDefault(snapshot, released);
-            shown.addAndGet(upTo - released);
+            committedRecords.addAndGet(upTo - released);
             released = upTo;
         }
     }
@@ -132,13 +139,17 @@ class PendingOutputTest {
         });
     }
 
-    /** Runs a job on two nodes for ten seconds of virtual time, and returns how many records were shown by then. */
+    /**
+     * Runs a job on two nodes for ten seconds of virtual time, and returns how many records were committed by then. Its
+     * snapshot store is slow.
+     */
     private long simulate(Job job, Optional<Duration> interval) {
         var second = Duration.ofSeconds(1);
         var minute = Duration.ofMinutes(1);
         var control = new ControlSettings(2, Duration.ofSeconds(30), minute, interval, minute, minute, second, 3);
         var timing = Timing.of(Duration.ofSeconds(6), Duration.ofSeconds(9), Duration.ofSeconds(2));
-        var stores = SnapshotStores.of(new MemorySnapshots().store(Runnable::run));
+        var storeCompletions = new ArrayDeque<Runnable>();
+        var stores = SnapshotStores.of(new MemorySnapshots().store(storeCompletions::add));
         var watcher = new JobSettings.Watcher() {
             @Override
             public void snapshotCommitted(long snapshot) {
@@ -154,12 +165,19 @@ class PendingOutputTest {
                 .latency(Latency.constant(Duration.ofMillis(1)))
                 .faults(EnumSet.noneOf(FaultKind.class))
                 .chaos(length)
-                .run(1, run -> run.after(length, () -> inTime.set(shown.get())));
+                .run(1, run -> {
+                    run.every(STORE_INTERVAL, () -> {
+                        for (int due = storeCompletions.size(); due > 0; due--) {
+                            storeCompletions.remove().run();
+                        }
+                    });
+                    run.after(length, () -> inTime.set(committedRecords.get()));
+                });
         return inTime.get();
     }
 
     @Test
-    void jobWithoutPeriodicSnapshotsTakesOneForOutputThatWaitsAndThenNoMore() {
+    void jobWithoutPeriodicSnapshotsTakesExactlyOneForPendingOutput() {
         assertThat(simulate(direct(10), Optional.empty())).isEqualTo(10);
         assertThat(snapshots).containsExactly(1L);
     }
@@ -180,7 +198,7 @@ class PendingOutputTest {
     void barriersPassFullSinksBehindExchanges() {
         assertThat(simulate(behindExchanges(new Numbers(RECORDS), LIMIT), HOURLY))
                 .isGreaterThan(2 * (RECORDS - 2 * LIMIT));
-        assertThat(mostHeld).hasValueLessThan(LIMIT + 2 * IN_FLIGHT);
+        assertThat(mostHeld.get()).isBetween((long) LIMIT, LIMIT + 2L * IN_FLIGHT - 1);
     }
 
     @Test
@@ -193,6 +211,6 @@ class PendingOutputTest {
             assertThat(running.suspend().join()).isInstanceOf(Answer.Done.class);
             assertThat(running.failure()).isEmpty();
         }
-        assertThat(shown).hasPositiveValue();
+        assertThat(committedRecords).hasPositiveValue();
     }
 }
