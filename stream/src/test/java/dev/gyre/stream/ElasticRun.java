@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * recovery: a generation ends only when the program changes.
  */
 final class ElasticRun {
-    /** The seeds up to this one, which every build runs, have half as long a chaos phase as the later ones. */
+    /** The seeds up to this one, from which quick builds draw, have half as long a chaos phase as the later ones. */
     private static final long LAST_SHORT_SEED = 100;
 
     /** The operator may have to finish a rolling upgrade. A run ends as soon as the job is complete. */

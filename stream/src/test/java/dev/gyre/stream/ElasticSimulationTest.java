@@ -3,9 +3,10 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.FaultKind;
+import dev.gyre.testsupport.Seeds;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,32 +14,34 @@ import org.slf4j.LoggerFactory;
 /** Tests a cluster whose nodes come and go; see {@link ElasticRun}. */
 class ElasticSimulationTest {
     private static final Logger log = LoggerFactory.getLogger(ElasticSimulationTest.class);
-    private static final long SEED = Long.getLong("elastic.seed", 1);
-    private static final int SEEDS = Integer.getInteger("elastic.seeds", 100);
 
-    private static Map<String, Long> sweep(Set<FaultKind> faults, int seeds, String test) {
-        var counts = new ConcurrentSkipListMap<String, Long>();
-        var failure = SeedSweep.firstFailure(SEED, seeds, seed -> ElasticRun.run(seed, faults, counts));
+    /** The number of seeds from which every procedure of the operator must have occurred. */
+    private static final int SEEDS_FOR_COVERAGE = 100;
+
+    private static Map<String, Long> sweep(Set<FaultKind> faults, Seeds seeds) {
+        var counts = new TreeMap<String, Long>();
+        seeds.forEach(seed -> ElasticRun.run(seed, faults, counts));
         log.info("{}", counts);
-        assertThat(failure)
-                .as("mvn test -pl stream -am -Dtest='ElasticSimulationTest#" + test
-                        + "' -Dsurefire.failIfNoSpecifiedTests=false -Delastic.seed=SEED -Delastic.seeds=1")
-                .isEmpty();
         return counts;
     }
 
     @Test
     void outputIsExactWhileNodesComeAndGoAmidAllFaults() {
-        var counts = sweep(FaultKind.USUAL, SEEDS, "outputIsExactWhileNodesComeAndGoAmidAllFaults");
-        if (SEEDS >= 100) {
+        var seeds = Seeds.of(3, 5000);
+        var counts = sweep(FaultKind.USUAL, seeds);
+        if (seeds.count() >= SEEDS_FOR_COVERAGE) {
             assertThat(counts)
                     .containsKeys(
                             "joins", "removals", "drains", "upgraded nodes", "accepted programs", "refused programs");
         }
     }
 
+    /**
+     * In seed 30, a node catches up from a Raft snapshot that contains a proposal which it has forwarded. Unless it learns
+     * of that before the proposal times out, the job's snapshot stalls for longer than a drain waits.
+     */
     @Test
     void nodesComeAndGoWithoutARecovery() {
-        sweep(Set.of(), Math.ceilDiv(SEEDS, 20), "nodesComeAndGoWithoutARecovery");
+        sweep(Set.of(), Seeds.of(1, 250).pinned(30));
     }
 }
