@@ -23,8 +23,10 @@ import dev.gyre.stream.transport.TransportMode;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
@@ -61,14 +63,14 @@ final class JobRun {
      *
      * @param records the number of records per partition
      * @param pauseMillis the delay between bursts of records
-     * @param carriage the transport of frames between workers; created for each run, because its encoders have buffers
+     * @param transport the transport of frames between workers; created for each run, because its encoders have buffers
      * @param faults the faults to inject
      * @param hasStoreOnRaft whether the nodes store snapshots in their own Raft logs
      */
     record Kind(
             long records,
             int pauseMillis,
-            Supplier<TransportMode> carriage,
+            Supplier<TransportMode> transport,
             Set<FaultKind> faults,
             boolean hasStoreOnRaft) {
         /** Passes frames by reference. Messages are reliable and ordered, and nodes crash and pause. */
@@ -92,12 +94,12 @@ final class JobRun {
                 false);
 
         Kind with(Set<FaultKind> others) {
-            return new Kind(records, pauseMillis, carriage, others, hasStoreOnRaft);
+            return new Kind(records, pauseMillis, transport, others, hasStoreOnRaft);
         }
 
         /** Returns a copy of this configuration in which nodes store snapshots in their Raft logs. */
         Kind onRaft() {
-            return new Kind(records, pauseMillis, carriage, faults, true);
+            return new Kind(records, pauseMillis, transport, faults, true);
         }
 
         SnapshotStores stores(JobWorld world) {
@@ -105,7 +107,7 @@ final class JobRun {
         }
 
         boolean isLinked() {
-            return carriage.get() instanceof TransportMode.OverLinks;
+            return transport.get() instanceof TransportMode.OverLinks;
         }
 
         int nodes(long seed) {
@@ -120,7 +122,7 @@ final class JobRun {
     }
 
     /** The interval at which nodes are polled for the job's completion, once all faults have ended. */
-    private static final Duration ASKED_EVERY = Duration.ofMillis(250);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private static Request anyRequest(SimulationRun<JobMessage> run) {
         var id = "r" + run.nowNanos();
@@ -139,12 +141,12 @@ final class JobRun {
                             .whenDone(outcome -> NumbersJob.world()
                                     .count(String.valueOf(outcome).replaceAll("[0-9]+", "#"))));
             var complete = new TreeSet<String>();
-            if (!kind.hasStoreOnRaft) { // else there is something to delete when the job is complete
-                run.after(CHAOS.plus(SETTLE.dividedBy(5)), () -> askAll(run, client, complete));
+            if (!kind.hasStoreOnRaft) { // a replicated store still deletes objects after the job is complete
+                run.after(CHAOS.plus(SETTLE.dividedBy(5)), () -> pollAll(run, client, complete));
             }
             run.whenSettled(() -> {
                 complete.clear();
-                askAll(run, client, complete);
+                pollAll(run, client, complete);
             });
             run.check(() -> check(run.nodeIds(), complete));
         };
@@ -157,14 +159,14 @@ final class JobRun {
         world.replicas
                 .names()
                 .forEach(names ->
-                        assertThat(names).as("what is kept").containsExactlyInAnyOrderElementsOf(world.needed()));
+                        assertThat(names).as("stored objects").containsExactlyInAnyOrderElementsOf(world.needed()));
     }
 
     /** Polls every node, and finishes the run when all report that the job is complete. */
-    private static void askAll(
+    private static void pollAll(
             SimulationRun<JobMessage> run, SimulatedClient<JobMessage> client, Set<String> complete) {
         run.nodeIds()
-                .forEach(node -> client.call(node, new JobMessage.Asked(new Request.Status("s" + node)), ASKED_EVERY)
+                .forEach(node -> client.call(node, new JobMessage.Asked(new Request.Status("s" + node)), POLL_INTERVAL)
                         .whenDone(outcome -> {
                             if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing))
                                     && standing.phase() == JobPhase.COMPLETE
@@ -173,13 +175,13 @@ final class JobRun {
                                 run.finish();
                             }
                         }));
-        run.after(ASKED_EVERY, () -> askAll(run, client, complete));
+        run.after(POLL_INTERVAL, () -> pollAll(run, client, complete));
     }
 
     private static Simulation<JobMessage, JobNode.Signal> simulation(Kind kind, long seed) {
-        var carriage = kind.carriage.get();
+        var transport = kind.transport.get();
         ServiceFactory<JobMessage, JobNode.Signal> factory =
-                node -> NumbersJob.node(node, NumbersJob.WIDE, CONTROL, kind.stores(NumbersJob.world()), carriage);
+                node -> NumbersJob.node(node, NumbersJob.WIDE, CONTROL, kind.stores(NumbersJob.world()), transport);
         return Simulation.of(JobMessage.class, factory)
                 .nodes(kind.nodes(seed))
                 .latency(kind.latency(seed))
@@ -188,22 +190,41 @@ final class JobRun {
                 .faults(kind.faults);
     }
 
-    /** Describes the first seed that fails under crashes and pauses, or returns an empty string if all pass. */
-    static String firstFailure(int seeds) {
-        return firstFailure(Kind.DIRECT, 1, seeds);
+    /** Runs one seed under crashes and pauses, and throws if it fails. */
+    static void checkDirect(long seed) {
+        run(Kind.DIRECT, seed, new TreeMap<>());
     }
 
+    /** Runs one seed over links, and throws if it fails. */
+    static void checkLinked(long seed) {
+        run(Kind.LINKED, seed, new TreeMap<>());
+    }
+
+    /** Runs one seed with frames that are split into pieces, and throws if it fails. */
+    static void checkInPieces(long seed) {
+        run(Kind.IN_PIECES, seed, new TreeMap<>());
+    }
+
+    /** Runs one seed with snapshots in the Raft logs, and throws if it fails. */
+    static void checkOnRaft(long seed) {
+        run(Kind.DIRECT.onRaft(), seed, new TreeMap<>());
+    }
+
+    /** Describes the first seed that fails, or returns an empty string if all pass. */
     static String firstFailure(Kind kind, long first, int seeds) {
         var counts = new ConcurrentSkipListMap<String, Long>();
-        var failure = SeedSweep.firstFailure(first, seeds, seed -> {
-            var world = new JobWorld(kind.records, kind.pauseMillis);
-            NumbersJob.runIn(world);
-            var report = simulation(kind, seed).run(seed, scenario(kind));
-            counts.merge("events", report.events(), Long::sum);
-            counts.merge("simulated seconds", report.simulated().toSeconds(), Long::sum);
-            world.counts.forEach((what, count) -> counts.merge(what, count, Long::sum));
-        });
+        var failure = SeedSweep.firstFailure(first, seeds, seed -> run(kind, seed, counts));
         log.info("{}", counts);
         return failure;
+    }
+
+    /** Runs one seed, and adds what has happened in it to {@code counts}. */
+    private static void run(Kind kind, long seed, Map<String, Long> counts) {
+        var world = new JobWorld(kind.records, kind.pauseMillis);
+        NumbersJob.runIn(world);
+        var report = simulation(kind, seed).run(seed, scenario(kind));
+        counts.merge("events", report.events(), Long::sum);
+        counts.merge("simulated seconds", report.simulated().toSeconds(), Long::sum);
+        world.counts.forEach((what, count) -> counts.merge(what, count, Long::sum));
     }
 }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -22,10 +23,12 @@ final class KillSweep {
      */
     private static final int LEADER_SHARE = 10;
 
+    /** The number of failures after which the sweep stops, because more would add no information. */
+    private static final int MAX_FAILURES = 20;
+
     private final Map<String, EnumMap<KillOutcome, Integer>> table = new TreeMap<>();
     private final List<String> failures = new ArrayList<>();
     private final int stride;
-    private final int mostFailures;
     private int kills;
 
     /**
@@ -35,9 +38,8 @@ final class KillSweep {
      */
     private record Victim(KillPlan plan, String role) {}
 
-    private KillSweep(int stride, int mostFailures) {
+    private KillSweep(int stride) {
         this.stride = stride;
-        this.mostFailures = mostFailures;
     }
 
     /**
@@ -47,11 +49,7 @@ final class KillSweep {
      *     victims and more often for a leader
      */
     static KillSweep of(int stride) {
-        return of(stride, 20); // more of them would say no more
-    }
-
-    private static KillSweep of(int stride, int mostFailures) {
-        var sweep = new KillSweep(stride, mostFailures);
+        var sweep = new KillSweep(stride);
         for (var operation : KillPlan.Kind.values()) {
             sweep.sweep(KillPlan.unbroken(operation, false));
             sweep.sweep(KillPlan.unbroken(operation, true));
@@ -59,12 +57,25 @@ final class KillSweep {
         return sweep;
     }
 
-    /** Describes the first run that fails, or returns an empty string if all pass. Used for mutation tests. */
-    static String firstFailure(int stride) {
-        return of(stride, 1).failures().stream()
-                .findFirst()
-                .map(failure -> "seed 1: " + failure)
-                .orElse("");
+    /**
+     * Runs one kill of the sweep, which the seed chooses, and throws if it fails. Half of the seeds kill the leader, and
+     * half choose a snapshot, whose commit has the narrowest windows.
+     */
+    static void check(long seed) {
+        var random = new SplittableRandom(seed);
+        var rescales = List.of(KillPlan.Kind.JOIN, KillPlan.Kind.LEAVE, KillPlan.Kind.MOVE);
+        var operation = random.nextBoolean() ? KillPlan.Kind.SNAPSHOT : any(rescales, random);
+        var plan = KillPlan.unbroken(operation, random.nextBoolean());
+        var unbroken = KillRun.of(plan);
+        int leader = unbroken.leader();
+        var victim = "n" + (random.nextBoolean() ? leader : any(plan.workers(leader), random));
+        var away = random.nextBoolean() ? SHORT : LONG;
+        var killed = KillRun.of(plan.killing(victim, any(unbroken.boundaries(victim), random), away));
+        assertThat(killed.outcome()).isNotNull(); // outcome() checks the answer against the decisions
+    }
+
+    private static <T> T any(List<T> choices, SplittableRandom random) {
+        return choices.get(random.nextInt(choices.size()));
     }
 
     /** Returns a one-line description of each failed run. */
@@ -82,7 +93,7 @@ final class KillSweep {
     }
 
     private void sweep(KillPlan plan) {
-        if (failures.size() >= mostFailures) {
+        if (failures.size() >= MAX_FAILURES) {
             return;
         }
         KillRun unbroken;
@@ -112,7 +123,7 @@ final class KillSweep {
 
     private void kill(KillPlan plan, String role) {
         synchronized (this) {
-            if (failures.size() >= mostFailures) {
+            if (failures.size() >= MAX_FAILURES) {
                 return;
             }
         }

@@ -64,6 +64,11 @@ final class LinkRun implements LinkNetwork.Host {
         }
     }
 
+    /** Runs one seed, and throws if it fails. {@code LinkMutantsTest} in the stream module calls this by name. */
+    static void check(long seed) {
+        new LinkRun(seed).run();
+    }
+
     /** Executes the run and returns the number of frames. Throws if a check fails. */
     long run() {
         ends.values().forEach(end -> network.at(random.nextLong(10 * MILLI), () -> turn(end)));

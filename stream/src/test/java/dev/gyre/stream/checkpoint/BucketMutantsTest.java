@@ -1,34 +1,40 @@
 package dev.gyre.stream.checkpoint;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.gyre.stream.MutantHunt;
+import dev.gyre.stream.Mutant;
+import dev.gyre.stream.MutantList;
+import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that the simulation of buckets finds planted bugs, each compiled into a replacement class. */
-@EnabledIfSystemProperty(named = "bucket.mutants", matches = "true")
+/** Tests that the simulation of buckets detects planted bugs. */
 class BucketMutantsTest {
-    private static final int SEEDS = 60;
+    private static final MutantList MUTANTS = MutantList.of("checkpoint.BucketRun#takeovers", 60, Mutant.table("""
+            1  ¦ checkpoint/PointerGate    ¦ if (pointer.snapshotId() == commit.snapshot()) {               ¦ if (true) {
+            1  ¦ checkpoint/PointerGate    ¦ pointer.generation() == start.generation() && isRestored       ¦ !pointer.takingOver()
+            1  ¦ checkpoint/Pointer        ¦ JSON.encode(this), before.tag)                                 ¦ JSON.encode(this), bucket.get(NAME).map(Bucket.Tagged::tag))
+            7  ¦ checkpoint/SnapshotRouter ¦ stores.configured().deleteAborted(name)                        ¦ stores.configured().delete(name)
+            1  ¦ checkpoint/SnapshotRouter ¦ !kept.contains(name)                                           ¦ true
+            """));
 
-    @TempDir
-    private Path folder = Path.of("");
+    @Test
+    void quotationsMatchTheSource() {
+        MUTANTS.assertQuotationsMatch();
+    }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
-            checkpoint/PointerGate    ¦ if (pointer.snapshotId() == commit.snapshot()) {  ¦ if (true) {
-            checkpoint/PointerGate    ¦ pointer.generation() == start.generation() && isRestored ¦ !pointer.takingOver()
-            checkpoint/Pointer        ¦ JSON.encode(this), before.tag)                    ¦ JSON.encode(this), bucket.get(NAME).map(Bucket.Tagged::tag))
-            checkpoint/SnapshotRouter ¦ stores.configured().deleteAborted(name)           ¦ stores.configured().delete(name)
-            checkpoint/SnapshotRouter ¦ !kept.contains(name)                              ¦ true
-            """)
-    void mistakeIsFound(String file, String code, String bug) throws Exception {
-        var mutant = new MutantHunt.Mutant(bug, file, code, bug);
-        assertThat(new MutantHunt(folder).hunt(mutant, "checkpoint.BucketRun", SEEDS))
-                .as("%s becomes %s", code, bug)
-                .startsWith("seed ");
+    @Slow
+    @Test
+    void firstMutantIsDetected(@TempDir Path folder) throws Exception {
+        MUTANTS.assertFirstIsDetected(folder);
+    }
+
+    @Soak
+    @TestFactory
+    Stream<DynamicTest> everyMutantIsDetected(@TempDir Path folder) {
+        return MUTANTS.allTests(folder);
     }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.stream.Job;
-import dev.gyre.stream.SeedSweep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -28,11 +27,6 @@ public final class BucketRun {
     private BucketRun(long seed) {
         random = new SplittableRandom(seed);
         world = new BucketWorld(seed);
-    }
-
-    /** Describes the first seed with which {@link #takeovers} fails, or returns an empty string. For mutants. */
-    public static String firstFailure(int seeds) {
-        return SeedSweep.firstFailure(1, seeds, BucketRun::takeovers);
     }
 
     /** A second cluster takes over while the first is running. Both lose their disks, and a third finishes the job. */

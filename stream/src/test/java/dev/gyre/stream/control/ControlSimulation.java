@@ -59,23 +59,9 @@ final class ControlSimulation {
         leader = nodes.getFirst();
     }
 
-    /** Runs one seed, and returns a description of its failure, if any. */
-    static Optional<String> failure(long seed) {
-        try {
-            new ControlSimulation(seed).run();
-            return Optional.empty();
-        } catch (AssertionError | RuntimeException e) {
-            return Optional.of("seed " + seed + ": " + e);
-        }
-    }
-
-    /** Returns the first failure among the seeds from 1, or an empty string if all pass. */
-    static String firstFailure(int seeds) {
-        return IntStream.rangeClosed(1, seeds)
-                .mapToObj(ControlSimulation::failure)
-                .flatMap(Optional::stream)
-                .findFirst()
-                .orElse("");
+    /** Runs one seed, and throws if it fails. */
+    static void check(long seed) {
+        new ControlSimulation(seed).run();
     }
 
     /** Returns the trace of the run, for debugging. */

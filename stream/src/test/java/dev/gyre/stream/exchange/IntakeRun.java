@@ -2,6 +2,7 @@ package dev.gyre.stream.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.SeedSweep;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +25,7 @@ final class IntakeRun {
     private int records;
     private int taken;
     private int ends;
-    private boolean isEndOfTime;
+    private boolean hasFinalWatermark;
 
     private IntakeRun(long seed) {
         random = new Random(seed);
@@ -68,17 +69,15 @@ final class IntakeRun {
 
     /** Returns the first failing seed with the reason, or an empty string if all pass. */
     static String firstFailure(int seeds) {
-        for (long seed = 1; seed <= seeds; seed++) {
-            try {
-                new IntakeRun(seed).go();
-            } catch (RuntimeException | AssertionError failure) {
-                return "seed " + seed + ": " + failure;
-            }
-        }
-        return "";
+        return SeedSweep.firstFailure(1, seeds, IntakeRun::check);
     }
 
-    private void go() {
+    /** Runs one seed, and throws if it fails. */
+    static void check(long seed) {
+        new IntakeRun(seed).run();
+    }
+
+    private void run() {
         while (!toSend.isEmpty()) {
             int sender = List.copyOf(toSend.keySet()).get(random.nextInt(toSend.size()));
             var items = Objects.requireNonNull(toSend.get(sender));
@@ -91,8 +90,8 @@ final class IntakeRun {
             }
         }
         takeAll();
-        assertThat(taken).as("records that came out").isEqualTo(records);
-        assertThat(isEndOfTime).as("time has come to its end").isTrue();
+        assertThat(taken).as("delivered records").isEqualTo(records);
+        assertThat(hasFinalWatermark).as("the final watermark was emitted").isTrue();
         assertThat(ends).as("ends").isEqualTo(1);
     }
 
@@ -100,20 +99,20 @@ final class IntakeRun {
         for (var item = intake.poll(); item != null; item = intake.poll()) {
             switch (item) {
                 case Records batch -> {
-                    assertThat(isEndOfTime)
-                            .as("a record comes behind the end of time")
+                    assertThat(hasFinalWatermark)
+                            .as("a record follows the final watermark")
                             .isFalse();
                     taken += batch.size();
                 }
                 case Item.Epoch(var time) -> {
-                    assertThat(isEndOfTime)
-                            .as("an epoch comes behind the last one")
+                    assertThat(hasFinalWatermark)
+                            .as("a watermark follows the final one")
                             .isFalse();
-                    isEndOfTime = time == Long.MAX_VALUE;
+                    hasFinalWatermark = time == Long.MAX_VALUE;
                 }
                 case Item.End() -> ends++;
                 case Item.Idle() -> {}
-                default -> throw new AssertionError("nobody has sent " + item);
+                default -> throw new AssertionError("no sender has sent " + item);
             }
         }
     }

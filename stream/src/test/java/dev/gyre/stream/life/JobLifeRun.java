@@ -374,8 +374,9 @@ final class JobLifeRun {
         });
     }
 
-    /** Runs the sweep for mutation tests. */
-    static String firstFailure(int seeds) {
-        return firstFailure(1, seeds, Ability.withoutChanges(), new Census());
+    /** Runs one seed without changes of the program, and throws if it fails. */
+    static void check(long seed) {
+        var abilities = Ability.withoutChanges();
+        run(seed, Life.draw(seed, abilities), abilities, new Census());
     }
 }

@@ -2,6 +2,7 @@ package dev.gyre.stream.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.SeedSweep;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.KeyHash;
@@ -10,13 +11,15 @@ import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.exchange.Rescale;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * A randomized run of an outlet whose receivers change. Each record must reach the owner of its key group, and each
- * receiver must learn the watermark and idleness again after a marker has made it forget them.
+ * receiver must learn the watermark and idleness again after a marker has made it forget them. No record may be
+ * overtaken by a barrier.
  */
 final class OutletRun {
     private static final int GROUPS = 16;
@@ -27,17 +30,20 @@ final class OutletRun {
     private final TreeMap<Integer, Receiver> receivers = new TreeMap<>();
     private final ExchangeOutlet outlet;
     private Assignment assignment;
-    private long epoch = Operator.NO_TIME;
+    private long watermark = Operator.NO_TIME;
     private boolean isIdle;
     private boolean isEnded;
-    private long given;
+    private long emitted;
+    private long snapshot;
 
-    /** The time signals that one worker has received since the last marker, and all its records. */
+    /** The time signals that one worker has received since the last marker, and its records and barriers. */
     private static final class Receiver {
-        long epoch = Operator.NO_TIME;
+        long watermark = Operator.NO_TIME;
         boolean isIdle;
         boolean isEnded;
         long records;
+        long lastBarrier;
+        long recordsAtBarrier;
     }
 
     private OutletRun(long seed) {
@@ -66,62 +72,65 @@ final class OutletRun {
                 receiver.isIdle = false;
             }
             case Item.Epoch(var time) -> {
-                assertThat(time).as("an epoch to worker %d", worker).isGreaterThan(receiver.epoch);
-                receiver.epoch = time;
+                assertThat(time).as("a watermark to worker %d", worker).isGreaterThan(receiver.watermark);
+                receiver.watermark = time;
                 receiver.isIdle = false;
             }
             case Item.Idle() -> receiver.isIdle = true;
             case Item.End() -> receiver.isEnded = true;
+            case Item.Barrier barrier -> {
+                receiver.lastBarrier = barrier.snapshot();
+                receiver.recordsAtBarrier = receiver.records;
+            }
             case Item.Marker marker -> {
-                receiver.epoch = Operator.NO_TIME;
+                receiver.watermark = Operator.NO_TIME;
                 receiver.isIdle = false;
             }
-            default -> throw new AssertionError("nobody has sent " + item);
+            default -> throw new AssertionError("the outlet was not given " + item);
         }
     }
 
     /** Describes the first seed that fails, or returns an empty result if none does. */
     static String firstFailure(int seeds) {
-        for (long seed = 1; seed <= seeds; seed++) {
-            try {
-                new OutletRun(seed).go();
-            } catch (RuntimeException | AssertionError failure) {
-                return "seed " + seed + ": " + failure;
-            }
-        }
-        return "";
+        return SeedSweep.firstFailure(1, seeds, OutletRun::check);
     }
 
-    private void go() {
+    /** Runs one seed, and throws if it fails. */
+    static void check(long seed) {
+        new OutletRun(seed).run();
+    }
+
+    private void run() {
         for (int i = 0; i < STEPS; i++) {
-            switch (random.nextInt(isEnded ? 2 : 8)) {
+            switch (random.nextInt(isEnded ? 3 : 9)) {
                 case 0 -> rescale();
-                case 1 -> flushed();
-                case 2, 3, 4 -> record();
-                case 5, 6 -> tellTime();
+                case 1 -> flushAndCheck();
+                case 2 -> barrier();
+                case 3, 4, 5 -> record();
+                case 6, 7 -> advanceWatermark();
                 default -> idleOrEnd();
             }
         }
-        flushed();
+        flushAndCheck();
         assertThat(receivers.values().stream()
                         .mapToLong(receiver -> receiver.records)
                         .sum())
                 .as("records")
-                .isEqualTo(given);
+                .isEqualTo(emitted);
     }
 
     private void record() {
         isIdle = false;
         if (random.nextBoolean()) {
-            given++;
+            emitted++;
             int hash = random.nextInt();
-            outlet.record("key", hash, owner(hash), epoch);
+            outlet.record("key", hash, owner(hash), watermark);
         } else {
             int count = 1 + random.nextInt(random.nextBoolean() ? 4 : 3000);
             var numbers = new Numbers(count);
             for (int i = 0; i < count; i++) {
-                given++;
-                numbers.add(given, owner(KeyHash.of(given)), epoch);
+                emitted++;
+                numbers.add(emitted, owner(KeyHash.of(emitted)), watermark);
             }
             outlet.numbers(numbers);
         }
@@ -131,9 +140,9 @@ final class OutletRun {
         return assignment.owner(assignment.group(hash));
     }
 
-    private void tellTime() {
-        epoch = Math.max(0, epoch) + 1 + random.nextInt(3);
-        outlet.watermark(epoch);
+    private void advanceWatermark() {
+        watermark = Math.max(0, watermark) + 1 + random.nextInt(3);
+        outlet.watermark(watermark);
         isIdle = false;
     }
 
@@ -147,15 +156,32 @@ final class OutletRun {
         }
     }
 
+    private void barrier() {
+        snapshot++;
+        outlet.control(new Item.Barrier(1, snapshot));
+        assertThat(receivers.entrySet().stream()
+                        .filter(entry -> entry.getValue().lastBarrier == snapshot)
+                        .map(Map.Entry::getKey)
+                        .toList())
+                .as("receivers of barrier %d", snapshot)
+                .isEqualTo(assignment.workers());
+        assertThat(receivers.values().stream()
+                        .mapToLong(receiver ->
+                                receiver.lastBarrier == snapshot ? receiver.recordsAtBarrier : receiver.records)
+                        .sum())
+                .as("records before barrier %d", snapshot)
+                .isEqualTo(emitted);
+    }
+
     private void rescale() {
         var next = assignment.rescaled(assignment.version() + 1, workers());
         outlet.control(new Item.Marker(new Rescale(assignment, next)));
         assignment = next;
     }
 
-    private void flushed() {
+    private void flushAndCheck() {
         outlet.flush();
-        if (epoch == Operator.NO_TIME && !isIdle && !isEnded) {
+        if (watermark == Operator.NO_TIME && !isIdle && !isEnded) {
             return; // no watermark yet
         }
         for (int worker : assignment.workers()) {
@@ -164,11 +190,11 @@ final class OutletRun {
                     .as("worker %d knows of the end", worker)
                     .isEqualTo(isEnded);
             if (!isEnded) {
-                assertThat(receiver.epoch)
-                        .as("how far worker %d knows time to be", worker)
-                        .isEqualTo(epoch);
+                assertThat(receiver.watermark)
+                        .as("the watermark at worker %d", worker)
+                        .isEqualTo(watermark);
                 assertThat(receiver.isIdle || !isIdle)
-                        .as("worker %d knows that nobody is to wait", worker)
+                        .as("worker %d knows that the sender is idle", worker)
                         .isTrue();
             }
         }

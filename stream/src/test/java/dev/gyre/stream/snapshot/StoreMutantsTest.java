@@ -1,55 +1,50 @@
 package dev.gyre.stream.snapshot;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import dev.gyre.stream.MutantHunt;
+import dev.gyre.stream.Mutant;
+import dev.gyre.stream.MutantList;
+import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that the simulation of the replicated store finds planted bugs, each compiled into a replacement class. */
+/** Tests that the simulation of the replicated store detects planted bugs. */
 class StoreMutantsTest {
-    private static final int SEEDS = 40;
+    private static final MutantList MUTANTS = MutantList.of("snapshot.StoreRun#check", 100, Mutant.table("""
+            1  ¦ snapshot/ObjectStoreStateMachine ¦ if (object.counted() > maxBytes - counted) {                   ¦ if (false) {
+            10 ¦ snapshot/ObjectStoreStateMachine ¦ return existing != null && existing.put() == put && delete(name); ¦ return false;
+            1  ¦ snapshot/ObjectStoreStateMachine ¦ counted -= object == null ? 0 : object.counted();              ¦
+            1  ¦ snapshot/ObjectStoreStateMachine ¦ sealed.clear();                                                ¦
+            3  ¦ snapshot/ObjectStoreStateMachine ¦ open.clear();                                                  ¦
+            1  ¦ snapshot/ObjectStoreStateMachine ¦ return object.add(number, piece)                               ¦ sealed.put(object.name(), object); return object.add(number, piece)
+            1  ¦ snapshot/ChunkedSnapshotObject   ¦ piece.from() + skip,                                           ¦ piece.from(),
+            1  ¦ snapshot/ObjectStoreRaftSnapshot ¦ into.restore(sealed, open, fence);                             ¦ into.restore(sealed, List.of(), fence);
+            1  ¦ snapshot/OngoingRaftLogUpload    ¦ if (bytesLeft == 0 && chunksInFlight == 0) {                   ¦ if (bytesLeft == 0) {
+            3  ¦ snapshot/OngoingRaftLogUpload    ¦ put = how.put;                                                 ¦
+            3  ¦ snapshot/OngoingRaftLogUpload    ¦ onAbandoned.accept(put);                                       ¦
+            1  ¦ snapshot/ReplicatedSnapshots     ¦ var confirmed = host.raft.read();                              ¦ var confirmed = Promise.<Long>of(StoreOutcomeFactory.ok(0L));
+            1  ¦ snapshot/ReplicatedSnapshots     ¦ isLeader && isStalled                                          ¦ false
+            3  ¦ snapshot/ReplicatedSnapshots     ¦ done(entry, new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, reason))); ¦ done(entry, StoreOutcomeFactory.failed(ErrorCode.ABORT, reason));
+            12 ¦ snapshot/ReplicatedSnapshots     ¦ abandoned.forEach(this::drop);                                 ¦
+            """));
 
-    @TempDir
-    private Path folder = Path.of("");
-
-    @ParameterizedTest
-    @CsvSource(delimiter = '¦', quoteCharacter = '`', textBlock = """
-            ObjectStoreStateMachine         ¦ if (object.counted() > maxBytes - counted) {                 ¦ if (false) {
-            ObjectStoreStateMachine         ¦ return existing != null && existing.put() == put && delete(name); ¦ return false;
-            ObjectStoreStateMachine         ¦ counted -= object == null ? 0 : object.counted();            ¦
-            ObjectStoreStateMachine         ¦ sealed.clear();                                              ¦
-            ObjectStoreStateMachine         ¦ open.clear();                                                ¦
-            ObjectStoreStateMachine         ¦ return object.add(number, piece)                             ¦ sealed.put(object.name(), object); return object.add(number, piece)
-            ChunkedSnapshotObject    ¦ piece.from() + skip,                                         ¦ piece.from(),
-            ObjectStoreRaftSnapshot ¦ into.restore(sealed, open, fence);                           ¦ into.restore(sealed, List.of(), fence);
-            OngoingRaftLogUpload       ¦ if (bytesLeft == 0 && chunksInFlight == 0) {                 ¦ if (bytesLeft == 0) {
-            OngoingRaftLogUpload       ¦ put = how.put;                                               ¦
-            OngoingRaftLogUpload       ¦ onAbandoned.accept(put);                                     ¦
-            ReplicatedSnapshots ¦ var confirmed = host.raft.read();                           ¦ var confirmed = Promise.<Long>of(StoreOutcomeFactory.ok(0L));
-            ReplicatedSnapshots ¦ isLeader && isStalled                                        ¦ false
-            ReplicatedSnapshots ¦ done(entry, new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, reason))); ¦ done(entry, StoreOutcomeFactory.failed(ErrorCode.ABORT, reason));
-            ReplicatedSnapshots ¦ abandoned.forEach(this::drop);                               ¦
-            """)
-    void mistakeIsFound(String file, String code, @Nullable String bug) throws Exception {
-        assertThat(hunt(file, code, bug == null ? "" : bug))
-                .as("%s becomes %s", code, bug)
-                .startsWith("seed ");
-    }
-
-    /** Otherwise a failure of the harness would count as a bug that was found. */
     @Test
-    void nothingIsFoundWhereThereIsNoMistake() throws Exception {
-        assertThat(hunt("ObjectStoreStateMachine", "sealed.clear();", "sealed.clear(); /* as it is */"))
-                .isEmpty();
+    void quotationsMatchTheSource() {
+        MUTANTS.assertQuotationsMatch();
     }
 
-    private String hunt(String file, String code, String bug) throws Exception {
-        var mutant = new MutantHunt.Mutant(bug, "snapshot/" + file, code, bug);
-        return new MutantHunt(folder).hunt(mutant, "snapshot.StoreRun", SEEDS);
+    @Slow
+    @Test
+    void firstMutantIsDetected(@TempDir Path folder) throws Exception {
+        MUTANTS.assertFirstIsDetected(folder);
+    }
+
+    @Soak
+    @TestFactory
+    Stream<DynamicTest> everyMutantIsDetected(@TempDir Path folder) {
+        return MUTANTS.allTests(folder);
     }
 }

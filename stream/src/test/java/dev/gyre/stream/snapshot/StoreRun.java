@@ -87,16 +87,9 @@ final class StoreRun {
         return counts;
     }
 
-    /** Returns the first failing seed, counted from 1, with the reason; or an empty string if all pass. */
-    static String firstFailure(int seeds) {
-        for (long seed = 1; seed <= seeds; seed++) {
-            try {
-                new StoreRun(seed).run();
-            } catch (RuntimeException | AssertionError failure) {
-                return "seed " + seed + ": " + failure.getMessage();
-            }
-        }
-        return "";
+    /** Runs one seed, and throws if it fails. */
+    static void check(long seed) {
+        new StoreRun(seed).run();
     }
 
     /** Runs the simulation. Call this only once. */

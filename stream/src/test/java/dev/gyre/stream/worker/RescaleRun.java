@@ -40,7 +40,7 @@ final class RescaleRun {
 
     private static final int QUIET_STEPS_MAX = 20_000;
 
-    private static final KeyedFunction<Object, Item, Seen, Item> CHECK = RescaleRun::check;
+    private static final KeyedFunction<Object, Item, Seen, Item> CHECK = RescaleRun::checkOrder;
 
     /**
      * The plan that all seeds share, so that its code is compiled once. It reads from and writes to the current run.
@@ -84,16 +84,15 @@ final class RescaleRun {
     }
 
     /** Describes the first seed that fails, or returns an empty string if all pass. */
-    static String firstFailure(int seeds) {
-        return firstFailure(1, seeds);
+    static String firstFailure(long first, int seeds) {
+        return SeedSweep.firstFailure(first, seeds, RescaleRun::check);
     }
 
-    static String firstFailure(long first, int seeds) {
-        return SeedSweep.firstFailure(first, seeds, seed -> {
-            var run = new RescaleRun(seed);
-            RUN.set(run);
-            run.go();
-        });
+    /** Runs one seed, and throws if it fails. */
+    static void check(long seed) {
+        var run = new RescaleRun(seed);
+        RUN.set(run);
+        run.run();
     }
 
     private static Plan plan() {
@@ -128,7 +127,7 @@ final class RescaleRun {
                 name, (site, next) -> new EventTime.Timers(RUN.get().time, name, site.groups(), next), input);
     }
 
-    private void go() {
+    private void run() {
         cluster = new Cluster(PLAN, TYPES, workers(), Map.of("items", partitions), random, wire);
         int rescales = random.nextInt(6);
         int pace = 1 + random.nextInt(200);
@@ -140,7 +139,7 @@ final class RescaleRun {
             }
             quiet = cluster.step() ? 0 : quiet + 1;
             if (quiet > QUIET_STEPS_MAX || steps > STEPS_MAX) {
-                throw new AssertionError("it hangs after " + steps + " steps: " + cluster);
+                throw new AssertionError("the job hangs after " + steps + " steps: " + cluster);
             }
         }
         var expected = new TreeMap<Long, Long>();
@@ -166,9 +165,9 @@ final class RescaleRun {
         return new ArrayList<>(set);
     }
 
-    private static void check(Object key, Item item, State<Seen> state, Output<Item> out) {
+    private static void checkOrder(Object key, Item item, State<Seen> state, Output<Item> out) {
         var seen = state.orElse(new Seen(0, Map.of()));
-        var from = item.partition() + "/" + item.key(); // what different workers send has no order
+        var from = item.partition() + "/" + item.key(); // records from different workers are not ordered
         long last = seen.last().getOrDefault(from, -1L);
         if (item.number() <= last) {
             throw new AssertionError("key " + key + ": " + item + " came after number " + last);
@@ -189,7 +188,7 @@ final class RescaleRun {
         @Override
         public Partition<Item> open(String name, Optional<Object> position) {
             if (position.isPresent() && !RUN.get().cluster.mayReadOn("items", name)) {
-                throw new AssertionError(name + " is read on before the rescale is committed");
+                throw new AssertionError(name + " is resumed before the rescale is committed");
             }
             return new Partition<>() {
                 private long next = (Long) position.orElse(0L);
