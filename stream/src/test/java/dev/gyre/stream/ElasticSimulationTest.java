@@ -6,7 +6,7 @@ import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.testsupport.Seeds;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,8 +19,8 @@ class ElasticSimulationTest {
     private static final int SEEDS_FOR_COVERAGE = 100;
 
     private static Map<String, Long> sweep(Set<FaultKind> faults, Seeds seeds) {
-        var counts = new TreeMap<String, Long>();
-        seeds.forEach(seed -> ElasticRun.run(seed, faults, counts));
+        var counts = new ConcurrentSkipListMap<String, Long>();
+        seeds.forEachInParallel(seed -> ElasticRun.run(seed, faults, counts));
         log.info("{}", counts);
         return counts;
     }

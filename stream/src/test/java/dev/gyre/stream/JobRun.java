@@ -28,10 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A simulation of a whole job whose nodes crash, pause and restart while it is rescaled and takes snapshots. The
@@ -53,7 +50,6 @@ final class JobRun {
     private static final ReplicatedSnapshots.Settings STORE =
             new ReplicatedSnapshots.Settings(400_000, 500, 4, Duration.ofMillis(1500));
 
-    private static final Logger log = LoggerFactory.getLogger(JobRun.class);
 
     private static final Duration CHAOS = Duration.ofSeconds(12);
     private static final Duration SETTLE = Duration.ofSeconds(20);
@@ -210,16 +206,8 @@ final class JobRun {
         run(Kind.DIRECT.onRaft(), seed, new TreeMap<>());
     }
 
-    /** Describes the first seed that fails, or returns an empty string if all pass. */
-    static String firstFailure(Kind kind, long first, int seeds) {
-        var counts = new ConcurrentSkipListMap<String, Long>();
-        var failure = SeedSweep.firstFailure(first, seeds, seed -> run(kind, seed, counts));
-        log.info("{}", counts);
-        return failure;
-    }
-
     /** Runs one seed, and adds what has happened in it to {@code counts}. */
-    private static void run(Kind kind, long seed, Map<String, Long> counts) {
+    static void run(Kind kind, long seed, Map<String, Long> counts) {
         var world = new JobWorld(kind.records, kind.pauseMillis);
         NumbersJob.runIn(world);
         var report = simulation(kind, seed).run(seed, scenario(kind));

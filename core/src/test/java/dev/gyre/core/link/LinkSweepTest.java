@@ -11,7 +11,7 @@ class LinkSweepTest {
 
     @Test
     void everyAcceptedRecordIsDeliveredOnceAndInOrderWhereverConnectionsAreCut() {
-        SEEDS.forEachInParallel(seed -> new LinkRun(seed).run());
+        SEEDS.forEachInParallel(LinkRun::check);
     }
 
     @Test

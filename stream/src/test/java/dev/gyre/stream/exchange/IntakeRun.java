@@ -2,7 +2,6 @@ package dev.gyre.stream.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.stream.SeedSweep;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
@@ -65,11 +64,6 @@ final class IntakeRun {
         var batch = new Batch(1);
         batch.add("key", KeyHash.of("key"), "value", time);
         return batch;
-    }
-
-    /** Returns the first failing seed with the reason, or an empty string if all pass. */
-    static String firstFailure(int seeds) {
-        return SeedSweep.firstFailure(1, seeds, IntakeRun::check);
     }
 
     /** Runs one seed, and throws if it fails. */

@@ -2,6 +2,7 @@ package dev.gyre.stream.exchange;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -70,7 +71,7 @@ class IntakeTest {
 
     /** See {@link IntakeRun}. */
     @Test
-    void nothingComesBehindTheEndOfTimeWhoeverIsIdle() {
-        assertThat(IntakeRun.firstFailure(2000)).isEmpty();
+    void nothingFollowsTheFinalWatermarkWhicheverSenderIsIdle() {
+        Seeds.of(1000, 20_000).forEach(IntakeRun::check);
     }
 }

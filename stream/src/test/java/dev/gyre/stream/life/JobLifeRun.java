@@ -8,7 +8,6 @@ import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.core.simulation.SimulationRun;
-import dev.gyre.stream.SeedSweep;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.Request;
@@ -364,19 +363,16 @@ final class JobLifeRun {
         }
     }
 
-    /** Describes the first seed that fails, with the history drawn from it, or returns an empty string if all pass. */
-    static String firstFailure(long first, int seeds, Set<Ability> abilities, Census census) {
-        return SeedSweep.firstFailure(first, seeds, seed -> {
-            var failure = failure(seed, Life.draw(seed, abilities), abilities, census);
-            if (!failure.isEmpty()) {
-                throw new AssertionError(failure);
-            }
-        });
+    /** Runs one seed, and throws if it fails, with the history that was drawn from it. */
+    static void check(long seed, Set<Ability> abilities, Census census) {
+        var failure = failure(seed, Life.draw(seed, abilities), abilities, census);
+        if (!failure.isEmpty()) {
+            throw new AssertionError(failure);
+        }
     }
 
     /** Runs one seed without changes of the program, and throws if it fails. */
     static void check(long seed) {
-        var abilities = Ability.withoutChanges();
-        run(seed, Life.draw(seed, abilities), abilities, new Census());
+        check(seed, Ability.withoutChanges(), new Census());
     }
 }

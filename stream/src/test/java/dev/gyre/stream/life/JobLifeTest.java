@@ -20,7 +20,7 @@ class JobLifeTest {
     void countsEachRecordOnceWhateverIsDoneBetween() {
         var census = new Census();
 
-        SEEDS.forEachInParallel(seed -> assertThat(JobLifeRun.firstFailure(seed, 1, Ability.all(), census)).isEmpty());
+        SEEDS.forEachInParallel(seed -> JobLifeRun.check(seed, Ability.all(), census));
 
         System.out.print(census);
         if (SEEDS.count() >= SEEDS_FOR_ALL_CHANGES) {
@@ -46,15 +46,13 @@ class JobLifeTest {
     @Test
     void joiningWorkerChecksTheStoredTypes() {
         for (long seed : new long[] {3637, 5641, 6991}) {
-            assertThat(JobLifeRun.firstFailure(seed, 1, Ability.all(), new Census()))
-                    .isEmpty();
+            JobLifeRun.check(seed, Ability.all(), new Census());
         }
     }
 
     /** This seed restored one worker's time at a union of all workers. */
     @Test
     void partitionWithoutRecordsHoldsTimeAcrossARestart() {
-        assertThat(JobLifeRun.firstFailure(8540, 1, Ability.withoutChanges(), new Census()))
-                .isEmpty();
+        JobLifeRun.check(8540);
     }
 }

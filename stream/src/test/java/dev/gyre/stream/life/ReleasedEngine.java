@@ -63,7 +63,7 @@ final class ReleasedEngine extends URLClassLoader {
     }
 
     private static List<Path> adaptedSimulation(Path folder) throws IOException {
-        var originals = new ArrayList<>(List.of(TESTS.resolve("SeedSweep.java")));
+        var originals = new ArrayList<Path>();
         try (var files = Files.list(TESTS.resolve("life"))) {
             files.filter(file -> !file.endsWith("ReleasedEngine.java")
                             && !file.toString().endsWith("Test.java"))

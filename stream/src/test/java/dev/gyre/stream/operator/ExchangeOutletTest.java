@@ -7,6 +7,7 @@ import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Numbers;
 import dev.gyre.stream.exchange.Records;
+import dev.gyre.testsupport.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -143,7 +144,7 @@ class ExchangeOutletTest {
     /** See {@link OutletRun}. */
     @Test
     void receiversLearnWatermarksAcrossRescales() {
-        assertThat(OutletRun.firstFailure(2000)).isEmpty();
+        Seeds.of(500, 20_000).forEach(OutletRun::check);
     }
 
     @Test

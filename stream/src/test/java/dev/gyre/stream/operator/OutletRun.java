@@ -2,7 +2,6 @@ package dev.gyre.stream.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.stream.SeedSweep;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.KeyHash;
@@ -88,11 +87,6 @@ final class OutletRun {
             }
             default -> throw new AssertionError("the outlet was not given " + item);
         }
-    }
-
-    /** Describes the first seed that fails, or returns an empty result if none does. */
-    static String firstFailure(int seeds) {
-        return SeedSweep.firstFailure(1, seeds, OutletRun::check);
     }
 
     /** Runs one seed, and throws if it fails. */

@@ -2,7 +2,6 @@ package dev.gyre.stream.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.stream.SeedSweep;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.KeyedFunction;
 import dev.gyre.stream.api.Output;
@@ -81,11 +80,6 @@ final class RescaleRun {
         keys = 1 + random.nextInt(40);
         burst = 1 + random.nextInt(200);
         time = new EventTime(random);
-    }
-
-    /** Describes the first seed that fails, or returns an empty string if all pass. */
-    static String firstFailure(long first, int seeds) {
-        return SeedSweep.firstFailure(first, seeds, RescaleRun::check);
     }
 
     /** Runs one seed, and throws if it fails. */

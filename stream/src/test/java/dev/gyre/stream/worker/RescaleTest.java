@@ -1,7 +1,5 @@
 package dev.gyre.stream.worker;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.gyre.testsupport.Seeds;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +9,6 @@ class RescaleTest {
 
     @Test
     void totalsOrderAndTimeSurviveAnyRescale() {
-        SEEDS.forEachInParallel(seed -> assertThat(RescaleRun.firstFailure(seed, 1)).isEmpty());
+        SEEDS.forEachInParallel(RescaleRun::check);
     }
 }
