@@ -35,14 +35,14 @@ final class ServiceScenarios {
             RaftOptions.of(HostValue.BINARY).proposals(new RaftOptions.Proposing(Duration.ofSeconds(10), 100, true));
 
     private static final Map<String, Runnable> ALL = new TreeMap<>(Map.of(
-            "what a leader took in an earlier life is not told to have failed", ServiceScenarios::copyAfterARestart,
-            "who handed on what is lost finds out", ServiceScenarios::lostAfterForwarding,
-            "who handed on to a leader that has crashed finds out", ServiceScenarios::leaderCrashed,
-            "a restored state is told before the entries behind it", ServiceScenarios::restoredBeforeEntries,
+            "a restarted leader reports no failure of a proposal that it accepted", ServiceScenarios::copyAfterARestart,
+            "a follower learns that its forwarded proposals are lost", ServiceScenarios::lostAfterForwarding,
+            "a follower learns that it forwarded to a crashed leader", ServiceScenarios::leaderCrashed,
+            "a restored state is delivered before later entries", ServiceScenarios::restoredBeforeEntries,
             "two groups of one name are not mixed", () -> new IdentityTest().beginAnewWithoutOne(),
-            "who lost its log elects nobody who lacks what it acknowledged",
+            "a node without its log elects no candidate that lacks entries it acknowledged",
                     () -> new IdentityTest().loseWhatWasAcknowledged(),
-            "who lost its log waits for all who may count on its vote", () -> new IdentityTest().waitForAll()));
+            "a node without its log waits for all that may count on its vote", () -> new IdentityTest().waitForAll()));
 
     private ServiceScenarios() {}
 
@@ -149,7 +149,8 @@ final class ServiceScenarios {
                     var leader = scripted.getFirst();
                     leader.send(
                             "n1",
-                            new RaftWire.RaftSnapshot("raft", 5, SnapshotChunk.of(snapshot, 0, state), null, null));
+                            new RaftWire.RaftSnapshot(
+                                    "raft", 5, SnapshotChunk.of(snapshot, 0, state), null, null, null));
                     leader.send(
                             "n1",
                             new RaftWire.RaftAppend(

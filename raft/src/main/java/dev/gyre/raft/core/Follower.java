@@ -176,9 +176,9 @@ final class Follower<E> extends Role<E> {
         }
     }
 
-    void installSnapshot(Message.InstallSnapshot<E> install) {
+    void installSnapshot(Message.InstallSnapshot<E> install, long chunkId) {
         isLogEndKnownToLeader = true;
-        node.snapshotReceiver().received(install);
+        node.snapshotReceiver().received(install, chunkId);
     }
 
     // ---- reads

@@ -221,11 +221,11 @@ final class Leader<E> extends Role<E> {
         }
     }
 
-    void installSnapshotAck(Message.InstallSnapshotAck<E> ack) {
+    void installSnapshotAck(Message.InstallSnapshotAck<E> ack, long chunkId) {
         var progress = peers.find(ack.from());
         if (progress != null) {
             progress.markActive();
-            progress.snapshotAcknowledged(ack.last(), ack.nextOffset(), node.now());
+            progress.snapshotAcknowledged(ack.last(), ack.nextOffset(), chunkId, node.now());
         }
     }
 

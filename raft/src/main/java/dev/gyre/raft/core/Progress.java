@@ -284,15 +284,19 @@ final class Progress {
         return isCatchingUp ? matchIndex : Long.MAX_VALUE;
     }
 
-    /** Records that the member has the first {@code nextOffset} bytes of the snapshot that ends at {@code last}. */
-    void snapshotAcknowledged(Position last, long nextOffset, long now) {
+    /**
+     * Records that the member has the first {@code nextOffset} bytes of the snapshot that ends at {@code last}.
+     *
+     * @param chunkId the chunk that the member answers, or {@link RaftCore#NO_CHUNK_ID}
+     */
+    void snapshotAcknowledged(Position last, long nextOffset, long chunkId, long now) {
         var current = transfer;
         if (current == null || !current.snapshot().last().equals(last)) {
             return;
         }
         if (nextOffset >= current.snapshot().sizeBytes()) {
             acknowledged(last.index(), now);
-        } else if (current.acknowledged(nextOffset)) {
+        } else if (current.acknowledged(nextOffset, chunkId)) {
             recordProgress(now);
         }
     }

@@ -25,6 +25,13 @@ import java.util.random.RandomGenerator;
  * @param <E> the type of the replicated values, which must not change once they are proposed
  */
 public final class RaftCore<E> {
+    /**
+     * The chunk id of a message that has none. Real ids are positive.
+     *
+     * @since 0.3.0
+     */
+    public static final long NO_CHUNK_ID = 0;
+
     /** The estimated heap overhead of an entry: about five objects, each with its header. */
     private static final int ENTRY_OBJECTS_BYTES = 136;
 
@@ -96,9 +103,24 @@ public final class RaftCore<E> {
      *     storage has silently lost data. The node must then stop
      */
     public Output<E> step(Input<E> input, long nowNanos) {
+        return step(input, NO_CHUNK_ID, nowNanos);
+    }
+
+    /**
+     * Processes one input like {@link #step(Input, long)}, together with the chunk id that arrived with it.
+     *
+     * <p>A host should send an id beside each {@link Message.InstallSnapshot} and {@link Message.InstallSnapshotAck}.
+     * It takes them from {@link Output#chunkIds} and {@link Output#answeredChunkId}, and the receiving host passes them
+     * to this method. Snapshot transfers also work without ids, but take longer to recover from message loss.
+     *
+     * @param chunkId the id that arrived with a snapshot chunk or its answer, and otherwise {@link #NO_CHUNK_ID}
+     * @param nowNanos the current time, which must not be earlier than that of the previous step
+     * @since 0.3.0
+     */
+    public Output<E> step(Input<E> input, long chunkId, long nowNanos) {
         node.begin(nowNanos);
         switch (input) {
-            case Input.Received<E>(var message) -> received(message);
+            case Input.Received<E>(var message) -> received(message, chunkId);
             case Input.Tick<E>() -> tick();
             case Input.Propose<E>(var values) -> answer(node.role().propose(values));
             case Input.Read<E>(var ticket) -> node.role().read(ticket);
@@ -287,47 +309,47 @@ public final class RaftCore<E> {
      * Applies the rules for terms (§3.3): a higher term is adopted, a lower one is rejected, and a message of the
      * current term goes to the role.
      */
-    private void received(Message<E> message) {
+    private void received(Message<E> message, long chunkId) {
         if (!message.to().equals(node.id())) {
             return;
         }
         switch (message) {
             case Message.RequestPreVote<E> request -> voteHandler.preVote(request);
             // A granted pre-vote carries a term that has not begun, so it must not advance this node's term.
-            case Message.PreVoteReply<E> reply when reply.granted() -> dispatch(reply);
+            case Message.PreVoteReply<E> reply when reply.granted() -> dispatch(reply, chunkId);
             // A node that has a live leader does not let a candidate disrupt it (§4.2.3).
             case Message.RequestVote<E> request
             when node.hasLiveLeader() && !request.isTransfer() -> voteHandler.refuse(request);
-            default -> receivedInTerm(message);
+            default -> receivedInTerm(message, chunkId);
         }
     }
 
-    private void receivedInTerm(Message<E> message) {
+    private void receivedInTerm(Message<E> message, long chunkId) {
         if (message.term() > node.term()) {
             node.enterTerm(message.term());
         }
         if (message.term() < node.term()) {
             voteHandler.rejectStaleTerm(message);
         } else {
-            dispatch(message);
+            dispatch(message, chunkId);
         }
     }
 
-    private void dispatch(Message<E> message) {
+    private void dispatch(Message<E> message, long chunkId) {
         var role = node.role();
         switch (message) {
             case Message.RequestVote<E> request -> voteHandler.vote(request);
             case Message.AppendEntries<E> append -> node.follow(append.from()).appendEntries(append);
             case Message.Heartbeat<E> heartbeat -> node.follow(heartbeat.from()).heartbeat(heartbeat);
             case Message.InstallSnapshot<E> install ->
-                node.follow(install.from()).installSnapshot(install);
+                node.follow(install.from()).installSnapshot(install, chunkId);
             case Message.PreVoteReply<E> reply when role instanceof PreCandidate<E> asker -> asker.preVoteReply(reply);
             case Message.VoteReply<E> reply -> role.openElection().ifPresent(election -> election.voteReply(reply));
             case Message.AppendAck<E> ack when role instanceof Leader<E> leader -> leader.appendAck(ack);
             case Message.AppendReject<E> reject when role instanceof Leader<E> leader -> leader.appendReject(reject);
             case Message.HeartbeatAck<E> ack when role instanceof Leader<E> leader -> leader.heartbeatAck(ack);
             case Message.InstallSnapshotAck<E> ack
-            when role instanceof Leader<E> leader -> leader.installSnapshotAck(ack);
+            when role instanceof Leader<E> leader -> leader.installSnapshotAck(ack, chunkId);
             case Message.TimeoutNow<E> request when role instanceof Follower<E> follower -> follower.timeoutNow();
             case Message.RequestReadIndex<E> request
             when role instanceof Leader<E> leader -> leader.requestReadIndex(request);

@@ -8,6 +8,9 @@ final class Replicator<E> {
     private final ProgressTracker peers;
     private final SnapshotSource<E> snapshots;
 
+    /** The id of the latest chunk or probe. Transfers share it, so that none takes an earlier one's answer for its own. */
+    private long chunkId = RaftCore.NO_CHUNK_ID;
+
     Replicator(RoleContext<E> node, ProgressTracker peers, SnapshotSource<E> snapshots) {
         this.node = node;
         this.peers = peers;
@@ -110,7 +113,8 @@ final class Replicator<E> {
         if (!transfer.hasStarted()) {
             progress.await(node.now());
         }
-        node.output().sendChunk(transfer.send(node.id(), progress.member(), node.term()));
+        chunkId++;
+        node.output().sendChunk(transfer.send(node.id(), progress.member(), node.term(), chunkId), chunkId);
         return true;
     }
 
@@ -138,7 +142,8 @@ final class Replicator<E> {
         var transfer = progress.transfer();
         if (transfer != null) {
             progress.await(node.now());
-            node.output().sendChunk(transfer.probe(node.id(), progress.member(), node.term()));
+            chunkId++;
+            node.output().sendChunk(transfer.probe(node.id(), progress.member(), node.term(), chunkId), chunkId);
         } else if (log.knows(previous)) {
             progress.await(node.now());
             sendAppend(progress, previous, List.of());

@@ -4,24 +4,28 @@ import java.util.ArrayDeque;
 
 /**
  * A snapshot on its way to one follower. Several chunks are in flight at a time, or a long link would carry only one
- * chunk per round trip. The follower accepts them in order and answers each with the offset that it wants next. If a
- * chunk is lost, the answers repeat, and the transfer resumes from that offset.
+ * chunk per round trip. The follower accepts them in order, drops any that arrives early, and answers each with the
+ * offset that it wants next.
  *
- * <p>Silence does not cause a retransmission, because the follower may merely be slow. The leader sends a probe, a chunk
- * without bytes, and retransmits only if the answer shows that a chunk sent before the probe is missing.
+ * <p>Silence does not cause a retransmission, because the follower may merely be slow. The leader sends a probe
+ * instead, which is a chunk without bytes, so that a follower that has processed everything has something to answer.
+ *
+ * <p>Chunks and probes have rising ids, and an answer repeats the id. A chunk is missing if it is still unacknowledged
+ * after the answer to itself or to anything sent later. The transfer then resumes from the follower's offset. An answer
+ * to something sent earlier says nothing about the chunk, so lost, late and duplicated answers do no harm. Followers of
+ * releases before 0.3.0 do not repeat ids; {@link UnnumberedAnswers} interprets their answers.
  */
 final class SnapshotTransfer {
     /** Saturates a link of 100 MB/s with a round trip of 80 ms. A larger window would only need more buffering. */
     private static final long WINDOW_MAX_BYTES = 8 << 20;
 
-    /** The number of duplicate acknowledgements that indicates a loss. Fewer can result from reordering. */
-    private static final int REPEATED_ANSWERS = 3;
+    /** Silence alone, which may be due to loss, extends the time between probes to at most 16 times the usual. */
+    private static final int SILENT_DOUBLINGS_MAX = 4;
 
-    /** The leader waits at most sixteen times as long as usual before it probes. */
-    private static final int TIMEOUT_DOUBLINGS_MAX = 4;
+    /** A follower whose answers prove it slow is given up to 1,024 times the usual time: 2.5 minutes by default. */
+    private static final int SLOW_DOUBLINGS_MAX = 10;
 
-    /** If this many probes are unanswered, the oldest is taken to be lost. */
-    private static final int PROBES_MAX = 4;
+    private record SentChunk(long id, long endOffset) {}
 
     private final Snapshot snapshot;
     private final long chunkBytes;
@@ -30,15 +34,20 @@ final class SnapshotTransfer {
 
     private long acknowledged;
     private long next;
-    private int repeated;
     /** True if nothing has been sent since the last (re)start. Even an empty snapshot needs one chunk. */
     private boolean isIdle = true;
 
-    /** For each unanswered probe, the number of bytes that had been sent before it. */
-    private final ArrayDeque<Long> probes = new ArrayDeque<>();
+    /** The unacknowledged chunks since the last (re)start, oldest first. The window bounds their number. */
+    private final ArrayDeque<SentChunk> inFlight = new ArrayDeque<>();
 
-    /** Probes since the last loss. Each doubles the time to the next, as the follower is evidently slow. */
-    private int needlessProbes;
+    private final UnnumberedAnswers unnumbered = new UnnumberedAnswers();
+    private long answeredId = RaftCore.NO_CHUNK_ID;
+
+    /** How often the time between probes has doubled since the last loss. */
+    private int doublings;
+
+    /** The latest probe, if it was sent after the longest timeout and no new answer has arrived since. */
+    private long overdueProbeId = RaftCore.NO_CHUNK_ID;
 
     private int lastChunkCount;
 
@@ -70,11 +79,12 @@ final class SnapshotTransfer {
         return !isIdle;
     }
 
-    /** Returns the next chunk, and records it as sent. */
-    ChunkToSend send(String from, String to, long term) {
+    /** Returns the next chunk, and records it as sent with the given id. */
+    ChunkToSend send(String from, String to, long term, long id) {
         int length = (int) Math.min(chunkBytes, snapshot.sizeBytes() - next);
         var chunk = new ChunkToSend(from, to, term, snapshot, next, length);
         next += length;
+        inFlight.add(new SentChunk(id, next));
         lastChunkCount += next == snapshot.sizeBytes() ? 1 : 0;
         isIdle = false;
         return chunk;
@@ -82,43 +92,76 @@ final class SnapshotTransfer {
 
     /** Returns how long the follower may be silent before it is probed. */
     long probeTimeoutNanos(long usualNanos) {
-        return usualNanos << Math.min(needlessProbes, TIMEOUT_DOUBLINGS_MAX);
+        return usualNanos << doublings;
     }
 
-    /** Returns a probe. For an empty snapshot, that is its only chunk again. */
-    ChunkToSend probe(String from, String to, long term) {
-        if (probes.size() == PROBES_MAX) {
-            probes.removeFirst();
+    /** Returns a probe, and records it as sent with the given id. For an empty snapshot, it is the only chunk again. */
+    ChunkToSend probe(String from, String to, long term, long id) {
+        if (doublings < SILENT_DOUBLINGS_MAX) {
+            doublings++;
+        } else {
+            overdueProbeId = id;
         }
-        probes.add(next);
-        needlessProbes++;
+        unnumbered.probeSent(next);
         return new ChunkToSend(from, to, term, snapshot, acknowledged, 0);
     }
 
-    /** Records that the follower has the first {@code offset} bytes, and returns whether that is progress. */
-    boolean acknowledged(long offset) {
+    /**
+     * Records that the follower has the first {@code offset} bytes.
+     *
+     * @param id the chunk or probe that the follower answers, or {@link RaftCore#NO_CHUNK_ID}
+     * @return whether the answer shows that the follower is still working through what it was sent
+     */
+    boolean acknowledged(long offset, long id) {
         boolean isProgress = offset > acknowledged;
         if (isProgress) {
-            windowBytes = Math.min(Math.max(WINDOW_MAX_BYTES, chunkBytes), windowBytes + offset - acknowledged);
-            acknowledged = offset;
-            next = Math.max(next, offset);
-            repeated = 0;
-        } else if (offset < acknowledged) {
-            acknowledged = offset; // the follower has restarted the transfer
-            startOver();
-        } else if (probes.isEmpty() ? ++repeated == REPEATED_ANSWERS : offset < probes.removeFirst()) {
-            startOver();
+            advanceTo(offset);
         }
-        return isProgress;
+        boolean isNewAnswer = id > answeredId;
+        if (isNewAnswer) {
+            answeredId = id;
+            adaptTimeout();
+        }
+        if (id == RaftCore.NO_CHUNK_ID ? !isProgress && unnumbered.showsLoss(offset, acknowledged) : showsLoss(id)) {
+            resumeFrom(offset);
+        }
+        return isProgress || isNewAnswer;
     }
 
-    /** Resumes from the acknowledged offset with a window of one chunk. */
-    private void startOver() {
-        next = acknowledged;
+    private void advanceTo(long offset) {
+        windowBytes = Math.min(Math.max(WINDOW_MAX_BYTES, chunkBytes), windowBytes + offset - acknowledged);
+        acknowledged = offset;
+        next = Math.max(next, offset);
+        while (!inFlight.isEmpty() && inFlight.getFirst().endOffset <= offset) {
+            inFlight.removeFirst();
+        }
+        unnumbered.progressed();
+    }
+
+    /**
+     * Doubles the timeout if an earlier message was answered only after the latest probe had been sent. Otherwise a
+     * follower that needs longer than the timeout for each message would be sent probes faster than it answers them.
+     */
+    private void adaptTimeout() {
+        if (answeredId < overdueProbeId && doublings < SLOW_DOUBLINGS_MAX) {
+            doublings++;
+        }
+        overdueProbeId = RaftCore.NO_CHUNK_ID;
+    }
+
+    private boolean showsLoss(long id) {
+        return !inFlight.isEmpty() && inFlight.getFirst().id <= id;
+    }
+
+    /** Resumes with a window of one chunk. The offset is below the acknowledged one if the follower has restarted. */
+    private void resumeFrom(long offset) {
+        acknowledged = offset;
+        next = offset;
         windowBytes = chunkBytes;
-        repeated = 0;
-        probes.clear();
-        needlessProbes = 0;
+        inFlight.clear();
+        unnumbered.reset();
+        doublings = 0;
+        overdueProbeId = RaftCore.NO_CHUNK_ID;
         isIdle = true;
     }
 }

@@ -3,27 +3,32 @@ package dev.gyre.raft.group;
 import dev.gyre.raft.core.Message;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /** The votes and acknowledgements that must not be sent until the writes that they vouch for are durable. */
 final class DeferredSends<V> {
-    private record Deferred<V>(long afterToken, Message<V> message) {}
+    private record Deferred<V>(long afterToken, Message<V> message, long chunkId) {}
 
-    private final Consumer<Message<V>> sender;
+    private final ObjLongConsumer<Message<V>> sender;
     private final ArrayDeque<Deferred<V>> waiting = new ArrayDeque<>();
     private long durableToken;
 
-    DeferredSends(Consumer<Message<V>> sender) {
+    /** Creates an empty queue whose sender takes a message and its chunk id. */
+    DeferredSends(ObjLongConsumer<Message<V>> sender) {
         this.sender = sender;
     }
 
-    /** Sends the messages as soon as all writes up to {@code afterToken} are durable. */
-    void add(long afterToken, List<Message<V>> messages) {
+    /**
+     * Sends the messages as soon as all writes up to {@code afterToken} are durable.
+     *
+     * @param chunkId the id of the snapshot chunk that they answer, if any
+     */
+    void add(long afterToken, List<Message<V>> messages, long chunkId) {
         for (var message : messages) {
             if (afterToken <= durableToken) {
-                sender.accept(message);
+                sender.accept(message, chunkId);
             } else {
-                waiting.add(new Deferred<>(afterToken, message));
+                waiting.add(new Deferred<>(afterToken, message, chunkId));
             }
         }
     }
@@ -32,9 +37,9 @@ final class DeferredSends<V> {
     void release(long token) {
         durableToken = token;
         while (!waiting.isEmpty() && waiting.getFirst().afterToken <= token) {
-            var message = waiting.removeFirst().message;
-            if (!isSuperseded(message)) {
-                sender.accept(message);
+            var deferred = waiting.removeFirst();
+            if (!isSuperseded(deferred.message)) {
+                sender.accept(deferred.message, deferred.chunkId);
             }
         }
     }

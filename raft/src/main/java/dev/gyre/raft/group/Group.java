@@ -167,7 +167,7 @@ public final class Group<E> implements JoiningReplica<E> {
         this.adminOperations = new AdminOperations(loop.nodeId(), options.group());
         this.logWriter = new LogWriter<>(label, loop, options.durability().stallTimeout(), new LogListener());
         this.commitNotices = new CommitNoticeCoalescer<>(loop, census, shared.delayedTasks(), this::sendFromCore);
-        this.deferredSends = new DeferredSends<>(this::sendFromCore);
+        this.deferredSends = new DeferredSends<Proposal<E>>(this::sendFromCore);
         this.snapshotter = new Snapshotter<>(label, loop, logWriter, events);
         this.tickTimer = new TickTimer(
                 options.group(), timing, loop, census, shared.liveness(), shared.firstElections(), this::tick);
@@ -645,7 +645,7 @@ public final class Group<E> implements JoiningReplica<E> {
                 if (parts == null) {
                     earlyMessages.add(src, message);
                 } else {
-                    step(new Input.Received<>(decoded));
+                    step(new Input.Received<>(decoded), WireMessages.chunkId(message));
                 }
             }
         }
@@ -682,7 +682,11 @@ public final class Group<E> implements JoiningReplica<E> {
     }
 
     private void sendFromCore(Message<Proposal<E>> message) {
-        send(message.to(), running().filter.toWire(message, wire));
+        sendFromCore(message, RaftCore.NO_CHUNK_ID);
+    }
+
+    private void sendFromCore(Message<Proposal<E>> message, long chunkId) {
+        send(message.to(), WireMessages.withChunkId(running().filter.toWire(message, wire), chunkId));
     }
 
     private void send(String dest, RaftWire.OfGroup message) {
@@ -784,12 +788,16 @@ public final class Group<E> implements JoiningReplica<E> {
 
     /** Steps the core and returns its answer, if it gives one. Does nothing unless the group is running. */
     private Optional<Answer> step(Input<Proposal<E>> input) {
+        return step(input, RaftCore.NO_CHUNK_ID);
+    }
+
+    private Optional<Answer> step(Input<Proposal<E>> input, long chunkId) {
         var parts = running;
         if (parts == null || isStopped) {
             return Optional.empty();
         }
         quiescence.beforeStep(input);
-        var output = parts.fastPath.step(input, loop.nowNanos());
+        var output = parts.fastPath.step(input, chunkId, loop.nowNanos());
         if (!output.isEmpty()) {
             carryOut(parts, output);
         }
@@ -806,16 +814,18 @@ public final class Group<E> implements JoiningReplica<E> {
         for (var message : output.send()) {
             commitNotices.send(message);
         }
-        for (var chunk : output.chunks()) {
+        for (int i = 0; i < output.chunks().size(); i++) {
+            var chunk = output.chunks().get(i);
+            long chunkId = output.chunkIds().get(i);
             // If the snapshot has been deleted meanwhile, nothing is sent and the core retries.
             logWriter
                     .readChunk(chunk.snapshot(), chunk.offset(), chunk.lengthBytes())
-                    .ifPresent(bytes -> sendFromCore(chunk.with(bytes)));
+                    .ifPresent(bytes -> sendFromCore(chunk.with(bytes), chunkId));
         }
         if (output.write().isPresent()) {
             logWriter.write(output.write().get());
         }
-        deferredSends.add(output.afterToken(), output.sendWhenDurable());
+        deferredSends.add(output.afterToken(), output.sendWhenDurable(), output.answeredChunkId());
         if (output.restore().isPresent()) {
             applyQueue.addRestore(output.restore().get());
         }

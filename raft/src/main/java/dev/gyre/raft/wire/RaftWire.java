@@ -177,16 +177,31 @@ public sealed interface RaftWire {
     @CompactForm.Of(CompactForms.HeartbeatAck.class)
     record RaftHeartbeatAck(String group, long term, long round) implements OfGroup {}
 
-    /** See {@link dev.gyre.raft.core.Message.InstallSnapshot}. */
+    /**
+     * See {@link dev.gyre.raft.core.Message.InstallSnapshot}.
+     *
+     * @param chunkId the id that the answer repeats; absent in chunks of releases before 0.3.0
+     */
     record RaftSnapshot(
             String group,
             long term,
             SnapshotChunk chunk,
             @Nullable Long id,
-            @Nullable Roster roster) implements OfLeader {}
+            @Nullable Roster roster,
+            @Nullable Long chunkId)
+            implements OfLeader {}
 
-    /** See {@link dev.gyre.raft.core.Message.InstallSnapshotAck}. */
-    record RaftSnapshotAck(String group, long term, Position last, long next) implements OfGroup {}
+    /**
+     * See {@link dev.gyre.raft.core.Message.InstallSnapshotAck}.
+     *
+     * @param chunkId the id of the chunk that this answers; absent if either node runs a release before 0.3.0
+     */
+    record RaftSnapshotAck(
+            String group,
+            long term,
+            Position last,
+            long next,
+            @Nullable Long chunkId) implements OfGroup {}
 
     /** See {@link dev.gyre.raft.core.Message.TimeoutNow}. */
     record RaftTimeoutNow(String group, long term) implements OfGroup {}

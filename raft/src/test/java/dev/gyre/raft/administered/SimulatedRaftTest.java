@@ -18,6 +18,8 @@ import dev.gyre.raft.administered.Store.Numbers;
 import dev.gyre.raft.replicated.Command;
 import dev.gyre.raft.replicated.ReplicatedNode;
 import dev.gyre.raft.replicated.StateMachine;
+import dev.gyre.raft.wire.RaftWire;
+import dev.gyre.raft.wire.WireMessages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +98,29 @@ class SimulatedRaftTest {
     }
 
     @Test
+    void answersToSnapshotChunksRepeatTheirIds() {
+        var wipe = AdminPlan.NONE.with(Duration.ofSeconds(25), new AdminFault.Wipe("n1"));
+        var sent = new ArrayList<Long>();
+        var answered = new ArrayList<Long>();
+
+        store().administration(wipe).run(1, run -> {
+            write(run);
+            run.observe(new SimulatedNetwork.Observer() {
+                @Override
+                public void sent(long number, Letter letter) {
+                    if (letter.payload() instanceof RaftWire.RaftSnapshot chunk) {
+                        sent.add(WireMessages.chunkId(chunk));
+                    } else if (letter.payload() instanceof RaftWire.RaftSnapshotAck answer) {
+                        answered.add(WireMessages.chunkId(answer));
+                    }
+                }
+            });
+        });
+
+        assertThat(answered).isNotEmpty().allMatch(id -> id > 0).isSubsetOf(sent);
+    }
+
+    @Test
     void aRandomNumberInAStateMachineFailsTheRun() {
         assertThatThrownBy(() -> tickets().run(1, this::write))
                 .hasMessageContainingAll("replicas of raft differ at index", "issued[0]");
@@ -108,7 +133,7 @@ class SimulatedRaftTest {
     }
 
     @Test
-    void aRemovalThatWouldLoseTheQuorumIsRefusedAndWritesGoOn() {
+    void aRemovalThatWouldLoseTheQuorumIsRefusedAndWritesContinue() {
         var mistake = AdminPlan.NONE.with(Duration.ofSeconds(5), new AdminFault.MistakenRemoval("n1", List.of("n2")));
 
         store().administration(mistake).chaos(Duration.ofSeconds(10)).run(1, run -> {

@@ -79,7 +79,11 @@ final class Bench {
     }
 
     Output<String> step(Input<String> input) {
-        var output = core.step(input, now);
+        return step(input, RaftCore.NO_CHUNK_ID);
+    }
+
+    Output<String> step(Input<String> input, long chunkId) {
+        var output = core.step(input, chunkId, now);
         token = Math.max(token, output.afterToken());
         return output;
     }

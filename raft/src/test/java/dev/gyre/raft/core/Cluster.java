@@ -97,22 +97,22 @@ final class Cluster {
         return random.nextLong((hangs ? 500 : plan.maxDiskMillis()) * Plan.MILLI);
     }
 
-    void send(Message<Long> message) {
+    void send(Message<Long> message, long chunkId) {
         if (!isCalm && random.nextDouble() < plan.loss()) {
             return;
         }
-        deliverLater(message);
+        deliverLater(message, chunkId);
         if (!isCalm && random.nextDouble() < plan.duplication()) {
-            deliverLater(message);
+            deliverLater(message, chunkId);
         }
     }
 
-    private void deliverLater(Message<Long> message) {
+    private void deliverLater(Message<Long> message, long chunkId) {
         long delay = random.nextLong((isCalm ? 5 : plan.maxDelayMillis()) * Plan.MILLI);
         schedule(delay, () -> {
             var node = nodes.get(message.to());
             if (node != null && node.isUp() && !cut.contains(message.from() + ">" + message.to())) {
-                node.step(new Input.Received<>(message));
+                node.step(new Input.Received<>(message), chunkId);
             }
         });
     }

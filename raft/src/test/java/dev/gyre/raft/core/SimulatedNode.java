@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The host of one simulated core. It carries out each output in order, and has the oracle check every step. */
 final class SimulatedNode {
-    private record Held(long afterToken, Message<Long> message) {}
+    private record Held(long afterToken, Message<Long> message, long chunkId) {}
 
     private final String id;
     private final Cluster cluster;
@@ -195,6 +195,10 @@ final class SimulatedNode {
     // ---- steps
 
     Output<Long> step(Input<Long> input) {
+        return step(input, RaftCore.NO_CHUNK_ID);
+    }
+
+    Output<Long> step(Input<Long> input, long chunkId) {
         var running = core;
         if (running == null) {
             throw new AssertionError(id + " is down");
@@ -202,7 +206,7 @@ final class SimulatedNode {
         long commitBefore = running.node().replica().commitIndex();
         boolean led = running.node().role() instanceof Leader;
         long termBefore = running.node().term();
-        var output = running.step(input, clock());
+        var output = running.step(input, chunkId, clock());
         cluster.trace(id, input, output);
         require(running.node().replica().commitIndex() >= commitBefore, id + ": commit index fell");
         require(running.node().term() >= termBefore, id + ": term fell");
@@ -226,8 +230,10 @@ final class SimulatedNode {
     }
 
     private void carryOut(RaftCore<Long> running, Output<Long> output, boolean led) {
-        output.send().forEach(this::send);
-        output.chunks().forEach(this::sendChunk);
+        output.send().forEach(message -> send(message, RaftCore.NO_CHUNK_ID));
+        for (int i = 0; i < output.chunks().size(); i++) {
+            sendChunk(output.chunks().get(i), output.chunkIds().get(i));
+        }
         output.write().ifPresent(write -> {
             require(!led || write.truncateFrom() == 0, "leader append-only: " + id + " truncates");
             // A step that installs or truncates after appending leaves nothing of what it appended.
@@ -235,7 +241,8 @@ final class SimulatedNode {
             disk.store(write);
             workDisk();
         });
-        output.sendWhenDurable().forEach(message -> held.add(new Held(output.afterToken(), message)));
+        output.sendWhenDurable()
+                .forEach(message -> held.add(new Held(output.afterToken(), message, output.answeredChunkId())));
         release();
         output.restore().ifPresent(snapshot -> {
             oracle.count("snapshots installed");
@@ -316,23 +323,24 @@ final class SimulatedNode {
 
     private void release() {
         while (!held.isEmpty() && held.getFirst().afterToken <= durableToken) {
-            send(held.removeFirst().message);
+            var released = held.removeFirst();
+            send(released.message, released.chunkId);
         }
     }
 
     // ---- sending
 
-    private void sendChunk(ChunkToSend chunk) {
+    private void sendChunk(ChunkToSend chunk, long chunkId) {
         oracle.count("chunks");
         later(cluster.random().nextLong(10 * Plan.MILLI), () -> {
             var content = disk.content(chunk.snapshot());
             int from = (int) chunk.offset();
-            send(chunk.with(Arrays.copyOfRange(content, from, from + chunk.lengthBytes())));
+            send(chunk.with(Arrays.copyOfRange(content, from, from + chunk.lengthBytes())), chunkId);
         });
     }
 
     /** Sends a message, after checking that the term, vote and entries that it relies on are durable. */
-    private void send(Message<Long> message) {
+    private void send(Message<Long> message, long chunkId) {
         boolean isPreVote = message instanceof Message.RequestPreVote
                 || (message instanceof Message.PreVoteReply<Long> reply && reply.granted());
         var durable = disk.hardState();
@@ -354,6 +362,6 @@ final class SimulatedNode {
             case Message.AppendReject<Long> reject -> oracle.count("appends refused");
             default -> {}
         }
-        cluster.send(message);
+        cluster.send(message, chunkId);
     }
 }

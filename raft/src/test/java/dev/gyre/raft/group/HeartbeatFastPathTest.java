@@ -28,7 +28,8 @@ class HeartbeatFastPathTest {
         var core = new RaftCore<>("b", RaftSettings.defaults(), value -> 1, new SplittableRandom(1), state, 0);
         var fastPath = new HeartbeatFastPath<>(core);
         for (int round = 1; round <= 2; round++) {
-            fastPath.step(new Input.Received<>(new Message.Heartbeat<>("a", "b", term, 0, round)), round);
+            var heartbeat = new Message.Heartbeat<Proposal<String>>("a", "b", term, 0, round);
+            fastPath.step(new Input.Received<>(heartbeat), RaftCore.NO_CHUNK_ID, round);
         }
         return fastPath.acknowledgeRepeated("a", new RaftHeartbeat("g", term, 0, 3, null, null), 3);
     }

@@ -8,6 +8,7 @@ import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Message;
 import dev.gyre.raft.core.Position;
+import dev.gyre.raft.core.RaftCore;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.core.SnapshotChunk;
 import dev.gyre.raft.storage.EntryCodec;
@@ -73,12 +74,44 @@ class RaftWireTest {
             assertThat(received.group()).isEqualTo("g");
             assertThat(wire.toCore("n0", "n1", received)).isEqualTo(message);
             var passedOn = (RaftWire.OfGroup) overTheWire(received);
-            assertThat(wire.toCore("n0", "n1", passedOn)).as("unread, and on").isEqualTo(message);
+            assertThat(wire.toCore("n0", "n1", passedOn)).as("passed on without being read").isEqualTo(message);
         }
         var proposals = List.of(new Proposal<>("n0", 1L << 51, value, codec.encode(value)));
         var forward = (RaftForward) overTheWire(new RaftForward("g", 4, 1L << 52, Forwarded.of(proposals, codec)));
         assertThat(forward.proposals().read("n0", codec)).isEqualTo(proposals);
         assertThat(forward.life()).isEqualTo(1L << 52);
+    }
+
+    @Test
+    void chunkIdIsOneOptionalFieldOfASnapshotChunkAndOfItsAnswer() {
+        var wire = new WireMessages<>("g", JSON);
+        for (var message : messages(JSON, PUT)) {
+            var plain = wire.toWire(message, 7L, null);
+            var numbered = WireMessages.withChunkId(plain, 42);
+            var received = (RaftWire.OfGroup) overTheWire(numbered);
+            boolean hasId = message instanceof Message.InstallSnapshot || message instanceof Message.InstallSnapshotAck;
+
+            assertThat(WireMessages.chunkId(received)).isEqualTo(hasId ? 42 : RaftCore.NO_CHUNK_ID);
+            assertThat(wire.toCore("n0", "n1", received)).isEqualTo(message);
+            assertThat(line(numbered).replace(",\"chunkId\":42", "")).isEqualTo(line(plain));
+            assertThat(line(WireMessages.withChunkId(plain, RaftCore.NO_CHUNK_ID)))
+                    .doesNotContain("chunkId");
+        }
+    }
+
+    @Test
+    void snapshotAnswerOfAnOlderReleaseHasNoChunkId() {
+        var released = """
+                {"type":"raft_snapshot_ack","group":"g","term":4,"last":{"index":7,"term":2},"next":77}""";
+
+        var answer = (RaftWire.OfGroup) LINES.decode(released.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(WireMessages.chunkId(answer)).isEqualTo(RaftCore.NO_CHUNK_ID);
+        assertThat(line(answer)).isEqualTo(released);
+    }
+
+    private static String line(RaftWire wire) {
+        return new String(LINES.encode(wire), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -161,7 +194,7 @@ class RaftWireTest {
     }
 
     @Test
-    void entriesThatAreNoneAreRefused() {
+    void malformedEntriesAreRefused() {
         for (var entry : List.of(
                 "{\"term\":2,\"value\":{\"type\":\"put\"},\"origin\":\"n1\",\"ticket\":1}",
                 "{\"term\":2,\"value\":{\"type\":\"what\"},\"origin\":\"n1\",\"ticket\":1}",
@@ -190,7 +223,7 @@ class RaftWireTest {
         assertThat(codec.decode(bytes)).isEqualTo(proposal);
         assertThat(codec.decode(bytes).value()).isEqualTo(PUT);
         for (int length : List.of(0, 1, 2, 5, bytes.length - 1)) {
-            // the last is a proposal still, but its value is none
+            // The longest prefix has a complete header, but a truncated value.
             assertThatThrownBy(() -> codec.decode(Arrays.copyOf(bytes, length)).value())
                     .isInstanceOf(IllegalArgumentException.class);
         }
