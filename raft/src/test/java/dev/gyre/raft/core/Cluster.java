@@ -15,9 +15,12 @@ import java.util.stream.LongStream;
 final class Cluster {
     private record Due(long time, long sequence, Runnable action) {}
 
-    private static final int TRACED = Integer.getInteger("raft.traced", 400);
+    private static final int TRACED = 400;
     private static final int SPARE_NODES = 2;
     private static final int MAX_EVENTS = 500_000;
+
+    /** Every fifth seed concentrates on damaged logs and snapshot transfers, which the other plans seldom reach. */
+    private static final int REPAIR_EVERY = 5;
 
     private final RandomGenerator random;
     private final Plan plan;
@@ -36,7 +39,7 @@ final class Cluster {
 
     Cluster(long seed, boolean isTraced) {
         this.random = new SplittableRandom(seed);
-        this.plan = Plan.draw(random);
+        this.plan = seed % REPAIR_EVERY == 0 ? Plan.drawRepair(random) : Plan.draw(random);
         this.isTraced = isTraced;
         List<String> voters = new ArrayList<>();
         for (int i = 1; i <= plan.nodes(); i++) {
@@ -117,7 +120,7 @@ final class Cluster {
         });
     }
 
-    // ---- what happens
+    // ---- faults and requests
 
     /** Injects faults and requests for the duration of the plan. */
     void chaos() {

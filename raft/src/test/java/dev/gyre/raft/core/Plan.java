@@ -56,6 +56,24 @@ record Plan(
                 random.nextInt(3) == 0);
     }
 
+    /** Draws a plan in which nodes often crash and lose part of their logs, and so need a snapshot to catch up. */
+    static Plan drawRepair(RandomGenerator random) {
+        return new Plan(
+                3 + random.nextInt(3),
+                random.nextInt(3) == 0 ? 0 : random.nextDouble() * 0.2,
+                random.nextInt(2) == 0 ? 0 : random.nextDouble() * 0.2,
+                1 + random.nextInt(20),
+                1 + random.nextInt(10),
+                random.nextInt(2) == 0 ? 1 : 300,
+                200 + random.nextInt(300),
+                false,
+                random.nextInt(2) == 0,
+                random.nextInt(2) == 0,
+                false,
+                3_000 + random.nextInt(1_000),
+                true);
+    }
+
     /**
      * Returns settings with small limits, so that windows fill, logs are compacted, and snapshots take several chunks.
      */
