@@ -11,6 +11,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.HostMessage.HostPropose;
 import dev.gyre.raft.HostValue.HostPut;
 import dev.gyre.raft.core.Membership;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -20,10 +21,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Admitting groups whose nodes lose their logs. {@code -Draft.join.seed=S -Draft.join.seeds=1} replays a seed. */
+/** Tests groups that admit their members automatically, and whose nodes lose their logs. */
 class AdmittingGroupTest {
-    private static final long FIRST = Long.getLong("raft.join.seed", 1);
-    private static final int SEEDS = Integer.getInteger("raft.join.seeds", 15);
+    private static final Seeds SEEDS = Seeds.of(2, 40);
     private static final RaftOptions<HostPut> OPTIONS =
             RaftOptions.of(HostValue.BINARY).admitting();
 
@@ -75,8 +75,8 @@ class AdmittingGroupTest {
     }
 
     @Test
-    void groupKeepsAllWhileEachOfItsNodesLosesItsLog() {
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+    void groupKeepsAllEntriesWhileItsNodesLoseTheirLogsInTurn() {
+        SEEDS.forEach(seed -> {
             play(seed, 5, EnumSet.noneOf(FaultKind.class), run -> {
                 for (int i = 0; i < 5; i++) {
                     var node = "n" + i;
@@ -86,12 +86,12 @@ class AdmittingGroupTest {
             });
             agree(seed, 50);
             assertThat(members()).as("seed %d", seed).isEqualTo(Membership.of(List.of("n0", "n1", "n2", "n3", "n4")));
-        }
+        });
     }
 
     @Test
     void logsThatAreLostOnABadNetworkAreReplacedToo() {
-        for (long seed = FIRST; seed < FIRST + SEEDS; seed++) {
+        SEEDS.forEach(seed -> {
             play(
                     seed,
                     5,
@@ -103,7 +103,7 @@ class AdmittingGroupTest {
                         run.after(Duration.ofSeconds(14), () -> propose(run, "n2"));
                     });
             agree(seed, 10);
-        }
+        });
     }
 
     /** If the node were out of the group for a moment, a leader that is elected just then would leave it out. */
@@ -127,7 +127,7 @@ class AdmittingGroupTest {
 
     /** Two of three nodes have lost committed entries. Only the third has them, and it has no quorum alone. */
     @Test
-    void majorityWithoutLogsFoundsNoOtherGroupWhileAMemberIsThere() {
+    void majorityWithoutLogsFoundsNoNewGroupWhileAMemberIsRunning() {
         play(1, 3, EnumSet.noneOf(FaultKind.class), run -> {
             run.after(Duration.ofSeconds(1), () -> propose(run, "n0"));
             run.after(Duration.ofSeconds(2), () -> {
@@ -141,7 +141,7 @@ class AdmittingGroupTest {
     }
 
     @Test
-    void groupBeginsWithoutANodeThatIsAwayAndTakesItInWhenItComes() {
+    void groupIsFoundedWithoutANodeThatIsDownAndAdmitsItLater() {
         play(1, 3, EnumSet.noneOf(FaultKind.class), run -> {
             run.inject(new Fault.Crash("n2"));
             run.after(Duration.ofSeconds(5), () -> propose(run, "n0"));

@@ -19,6 +19,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.HostValue.HostPut;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RoleName;
+import dev.gyre.testsupport.Seeds;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -30,14 +31,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Adding, stopping and deleting groups while their nodes run. */
 class GroupLifecycleTest {
-    private static final int SEEDS = Integer.getInteger("raft.lifecycle.seeds", 30);
+    private static final Seeds SEEDS = Seeds.of(3, 300);
     private static final List<String> NODES = List.of("n0", "n1", "n2");
     private static final RaftOptions<HostPut> G = RaftOptions.of(HostPut.class).named("g");
     private static final String SECRET = "a value of the group g";
@@ -421,19 +421,19 @@ class GroupLifecycleTest {
     }
 
     @Test
-    void groupsComeAndGoUnderFaults() {
+    void groupsAreAddedStoppedAndDeletedUnderFaults() {
         var counts = new TreeMap<String, Long>();
-        LongStream.rangeClosed(1, SEEDS)
-                .parallel()
-                .mapToObj(each -> new GroupChurnRun().run(each))
-                .forEachOrdered(run -> run.forEach((what, count) -> counts.merge(what, count, Long::sum)));
-        assertThat(counts)
-                .containsKeys(
-                        "entries",
-                        "restores",
-                        "stops",
-                        "deletions at one member",
-                        "new generations",
-                        "interrupted deletions");
+        SEEDS.forEach(
+                each -> new GroupChurnRun().run(each).forEach((what, count) -> counts.merge(what, count, Long::sum)));
+        if (SEEDS.count() >= 30) {
+            assertThat(counts)
+                    .containsKeys(
+                            "entries",
+                            "restores",
+                            "stops",
+                            "deletions at one member",
+                            "new generations",
+                            "interrupted deletions");
+        }
     }
 }

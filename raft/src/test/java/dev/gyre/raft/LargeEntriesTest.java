@@ -12,6 +12,7 @@ import dev.gyre.raft.core.Limits;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.storage.EntryCodec;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
@@ -54,8 +55,8 @@ class LargeEntriesTest {
         Filling(NodeContext<Fill, RaftEvent<byte[]>> node) {
             var usual = RaftSettings.defaults();
             var settings = new RaftSettings(
-                    // Messages of megabytes, read by code that has never run before, on a machine that is busy with
-                    // other tests.
+                    // The timeouts are long because the messages have megabytes, the code is not compiled yet, and
+                    // other tests keep the machine busy.
                     Timing.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofMillis(200)),
                     new Limits(16 << 20, 1 << 20, 64, 64L << 20, 64L << 20, 100),
                     usual.compaction(),
@@ -80,16 +81,16 @@ class LargeEntriesTest {
                     }
                 }
                 case Event.Signal<Fill, RaftEvent<byte[]>>(RaftEvent.Committed<byte[]> it)
-                when it.here() -> told("committed", network);
+                when it.here() -> count("committed", network);
                 case Event.Signal<Fill, RaftEvent<byte[]>>(RaftEvent.ProposalFailed<byte[]> it) ->
-                    told(raft.code(it) + ": " + it.reason(), network);
+                    count(raft.code(it) + ": " + it.reason(), network);
                 case Event.Signal<Fill, RaftEvent<byte[]>>(RaftEvent.ProposalUnknown<byte[]> it) ->
-                    told("unknown", network);
+                    count("unknown", network);
                 default -> {}
             }
         }
 
-        private void told(String outcome, Network<Fill> network) {
+        private void count(String outcome, Network<Fill> network) {
             outcomes.merge(outcome, 1, Integer::sum);
             if (--open == 0 && asked != null) {
                 network.reply(asked, new Fill.Filled(outcomes.toString()));
@@ -97,8 +98,9 @@ class LargeEntriesTest {
         }
     }
 
+    @Slow
     @Test
-    void whatANodeHandsOnGoesInSeveralMessagesAndWhatFitsIntoNoneIsRefusedByName() {
+    void largeBatchIsForwardedInSeveralMessagesAndOversizedEntryIsRefused() {
         try (var cluster = StreamCluster.<Fill, RaftEvent<byte[]>>start(3, Fill.class, Filling::new)) {
             for (var node : List.of("n0", "n1", "n2")) {
                 assertThat(fill(cluster, node, 1, 10)).isEqualTo("{committed=1}");

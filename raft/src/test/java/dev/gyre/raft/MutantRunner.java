@@ -1,104 +1,107 @@
 package dev.gyre.raft;
 
 import java.io.IOException;
+import java.io.StringWriter;
+import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import javax.tools.ToolProvider;
 
 /**
- * A runner that compiles one class with a planted bug, and sweeps seeds with it in place of the real class. The
- * production code needs no hooks for this, and a mutant whose code has changed is reported.
+ * A class loader that reloads Raft and its tests with one planted bug, and runs seeds and scenarios on them. The
+ * production code needs no hooks for this.
  */
-public final class MutantRunner {
-    private static final Path PACKAGE = Path.of("dev/gyre/raft");
+final class MutantRunner extends URLClassLoader {
+    private static final String PREFIX = "dev.gyre.raft.";
 
-    private final Path workFolder;
-    private final Path sources;
-    private final String sweep;
-    private final List<String> scenarios;
+    /** The scenarios run after this many seeds, so that a bug which only they find does not cost a whole sweep. */
+    private static final int SEEDS_BEFORE_SCENARIOS = 50;
 
-    /**
-     * @param sweep a class in or below this package whose static {@code firstFailure(int)} tries that many seeds and
-     *     describes the first failure, or returns an empty string
-     * @param scenarios classes whose static {@code firstDifference()} names the first scenario that fails; they are
-     *     tried if no seed fails
-     */
-    public MutantRunner(Path workFolder, String sweep, String... scenarios) {
-        this.workFolder = workFolder;
-        this.sweep = sweep;
-        this.scenarios = List.of(scenarios);
-        var inModule = Path.of("src/main/java");
-        this.sources = (Files.isDirectory(inModule) ? inModule : Path.of("raft").resolve(inModule)).resolve(PACKAGE);
+    private final MutantList list;
+
+    private MutantRunner(MutantList list, URL[] classPath) {
+        super(classPath, MutantRunner.class.getClassLoader());
+        this.list = list;
     }
 
-    /** Returns a description of the seed or scenario that finds the bug, or an empty string if none does. */
-    public String hunt(Mutant mutant, int seeds) throws IOException, ReflectiveOperationException {
-        var folder = Files.createTempDirectory(workFolder, "mutant");
+    /** Compiles a mutant in an empty folder, and returns a runner for the tests of {@code list}. */
+    static MutantRunner of(MutantList list, Mutant mutant, Path folder) throws IOException {
         compile(mutant, folder);
-        var places = new URL[] {folder.toUri().toURL(), place(RaftService.class), place(MutantRunner.class)};
-        try (var loader = new MutantLoader(places)) {
-            var found = ask(loader, sweep, "firstFailure", seeds);
-            for (var scenario : scenarios) {
-                found = found.isEmpty() ? ask(loader, scenario, "firstDifference") : found;
-            }
-            return found;
+        return new MutantRunner(
+                list, new URL[] {folder.toUri().toURL(), location(RaftService.class), location(MutantRunner.class)});
+    }
+
+    /** Describes the first seed or scenario that fails, trying the seeds 1 to {@code maxSeeds}. */
+    Optional<String> search(int maxSeeds) throws ReflectiveOperationException {
+        int early = Math.min(maxSeeds, SEEDS_BEFORE_SCENARIOS);
+        var found = failingSeed(1, early);
+        if (found.isEmpty()) {
+            found = failingScenario();
         }
+        return found.isPresent() ? found : failingSeed(early + 1, maxSeeds);
     }
 
-    private static String ask(ClassLoader loader, String type, String method, Object... seeds)
-            throws ReflectiveOperationException {
-        Class<?>[] parameters = seeds.length == 0 ? new Class<?>[0] : new Class<?>[] {int.class};
-        var found = loader.loadClass(MutantLoader.PREFIX + type).getDeclaredMethod(method, parameters);
-        found.setAccessible(true);
-        return (String) found.invoke(null, seeds);
+    /** Describes the first seed from {@code first} to {@code last} that fails. */
+    Optional<String> failingSeed(long first, long last) throws ReflectiveOperationException {
+        var runSeed = loadClass(list.sweep().getName()).getDeclaredMethod("runSeed", long.class);
+        runSeed.setAccessible(true);
+        for (long seed = first; seed <= last; seed++) {
+            try {
+                runSeed.invoke(null, seed);
+            } catch (InvocationTargetException thrown) {
+                var failure = thrown.getCause();
+                if (!(failure instanceof RuntimeException || failure instanceof AssertionError)) {
+                    throw thrown; // a class that does not link, for example, is not a finding
+                }
+                var cause = failure.getCause() == null ? failure : failure.getCause();
+                return Optional.of("seed " + seed + ": "
+                        + cause.toString().lines().findFirst().orElse(""));
+            }
+        }
+        return Optional.empty();
     }
 
-    private static URL place(Class<?> type) {
+    private Optional<String> failingScenario() throws ReflectiveOperationException {
+        for (var scenarios : list.scenarios()) {
+            var firstDifference = loadClass(scenarios.getName()).getDeclaredMethod("firstDifference");
+            firstDifference.setAccessible(true);
+            if (firstDifference.invoke(null) instanceof String found && !found.isEmpty()) {
+                return Optional.of(found);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static URL location(Class<?> type) {
         return type.getProtectionDomain().getCodeSource().getLocation();
     }
 
-    private void compile(Mutant mutant, Path folder) throws IOException {
-        var original = sources.resolve(mutant.file() + ".java");
-        var source = Files.readString(original);
-        int found = source.split(Pattern.quote(mutant.code()), -1).length - 1;
-        if (found != 1) {
-            throw new AssertionError("mutant \"" + mutant.name() + "\": its code stands " + found + " times in "
-                    + mutant.file() + "; write it anew");
-        }
-        var changed = folder.resolve(original.getFileName());
-        Files.writeString(changed, source.replace(mutant.code(), mutant.bug()));
+    private static void compile(Mutant mutant, Path folder) throws IOException {
+        var source = Files.writeString(folder.resolve(mutant.path().getFileName()), mutant.mutatedSource());
         var compiler = ToolProvider.getSystemJavaCompiler();
+        var classPath = System.getProperty("java.class.path");
+        var options = List.of("-nowarn", "-proc:none", "-parameters", "-d", folder.toString(), "-cp", classPath);
+        var messages = new StringWriter();
         try (var files = compiler.getStandardFileManager(null, null, null)) {
-            var options = List.of(
-                    "-nowarn", "-proc:none", "-d", folder.toString(), "-cp", System.getProperty("java.class.path"));
-            var task = compiler.getTask(null, files, null, options, null, files.getJavaFileObjects(changed));
+            var task = compiler.getTask(messages, files, null, options, null, files.getJavaFileObjects(source));
             if (!task.call()) {
-                throw new AssertionError("mutant \"" + mutant.name() + "\" does not compile");
+                throw new AssertionError("mutant \"" + mutant.name() + "\" does not compile: " + messages);
             }
         }
     }
 
-    /** A class loader that reloads Raft and its tests, preferring the mutant. */
-    private static final class MutantLoader extends URLClassLoader {
-        private static final String PREFIX = "dev.gyre.raft.";
-
-        MutantLoader(URL[] places) {
-            super(places, MutantRunner.class.getClassLoader());
-        }
-
-        @Override
-        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-            synchronized (getClassLoadingLock(name)) {
-                if (name.startsWith(PREFIX)) {
-                    var loaded = findLoadedClass(name);
-                    return loaded == null ? findClass(name) : loaded;
-                }
-                return super.loadClass(name, resolve);
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+        synchronized (getClassLoadingLock(name)) {
+            if (name.startsWith(PREFIX)) {
+                var loaded = findLoadedClass(name);
+                return loaded == null ? findClass(name) : loaded;
             }
+            return super.loadClass(name, resolve);
         }
     }
 }

@@ -3,84 +3,70 @@ package dev.gyre.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.raft.core.CoreMutants;
+import dev.gyre.raft.session.SessionMutants;
+import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Checks that the simulation finds planted bugs, and that scenarios find the few that need a rare chain of events. Each
- * build runs the first few mutants. {@code -Draft.mutants=all}, {@code core} or {@code service} runs all of them, and
- * prints what finds each and after how many seeds. {@code -Draft.mutantNames=REGEX} selects mutants by name.
- */
+/** Checks that the simulations find planted bugs, and that scenarios find the few that need a rare chain of events. */
 class MutantsTest {
-    private static final String FULL = System.getProperty("raft.mutants", "");
-    private static final Pattern ONLY = Pattern.compile(System.getProperty("raft.mutantNames", ""));
-    private static final int IN_EACH_BUILD = 3;
-    private static final int SEEDS = Integer.getInteger("raft.mutantSeeds", FULL.isEmpty() ? 300 : 20_000);
-    private static final Pattern SEED = Pattern.compile("seed (\\d+): .*");
-
-    @TempDir
-    private Path folder = Path.of("");
-
-    @Test
-    void bugsOfTheCoreAreFound() throws Exception {
-        hunt("core", CoreMutants.ALL, new MutantRunner(folder, "core.Sweep", "core.ScenarioFiles"));
+    static List<MutantList> lists() {
+        return List.of(CoreMutants.LIST, ServiceMutants.LIST, SessionMutants.LIST);
     }
 
-    @Test
-    void bugsOfTheServiceAreFound() throws Exception {
-        hunt("service", ServiceMutants.ALL, new MutantRunner(folder, "ServiceRun", "ServiceScenarios"));
+    static Stream<Arguments> mutants() {
+        return lists().stream().flatMap(list -> list.mutants().stream().map(mutant -> Arguments.of(list, mutant)));
     }
 
-    /** Otherwise any failure of the harness would count as a bug that was found. */
-    @Test
-    void nothingIsFoundWhereThereIsNoBug() throws Exception {
-        var none =
-                new Mutant("none", "core/VoteTally", "final class VoteTally", "/* as it is */ final class VoteTally");
-        assertThat(new MutantRunner(folder, "core.Sweep", "core.ScenarioFiles").hunt(none, 10))
-                .isEmpty();
-        assertThat(new MutantRunner(folder, "ServiceRun", "ServiceScenarios").hunt(none, 10))
-                .isEmpty();
+    @ParameterizedTest
+    @MethodSource("lists")
+    void everyQuotationOccursOnceInItsFile(MutantList list) {
+        assertThat(list.mutants())
+                .allSatisfy(mutant -> assertThat(mutant.mutatedSource()).contains(mutant.bug()));
     }
 
-    private static void hunt(String name, List<Mutant> mutants, MutantRunner runner) throws Exception {
-        boolean isFull = FULL.equals("all") || FULL.equals(name);
-        List<String> missed = new ArrayList<>();
-        List<Long> seeds = new ArrayList<>();
-        for (var mutant : isFull ? mutants : mutants.subList(0, IN_EACH_BUILD)) {
-            if (isFull && !ONLY.matcher(mutant.name()).find()) {
-                continue;
-            }
-            var found = runner.hunt(mutant, SEEDS);
-            if (isFull) {
-                System.out.println(mutant.name() + ": " + (found.isEmpty() ? "NOT FOUND" : "found by " + found));
-            }
-            if (found.isEmpty()) {
-                missed.add(mutant.name());
-            }
-            var seed = SEED.matcher(found);
-            if (seed.matches()) {
-                seeds.add(Long.parseLong(seed.group(1)));
+    @ParameterizedTest
+    @MethodSource("lists")
+    void firstMutantIsFound(MutantList list, @TempDir Path folder, TestReporter reporter) throws Exception {
+        try (var runner = MutantRunner.of(list, list.mutants().getFirst(), folder)) {
+            if (runner.failingSeed(list.knownSeed(), list.knownSeed()).isEmpty()) {
+                var found = runner.search(list.maxSeeds());
+                assertThat(found).as("a failing seed or scenario").isPresent();
+                reporter.publishEntry("the known seed of " + list + " is outdated", found.orElseThrow());
             }
         }
-        if (isFull && ONLY.pattern().isEmpty()) {
-            Collections.sort(seeds);
-            System.out.printf(
-                    "%s: of %d mutants %d are found by seeds (median %d, largest %d), %d by scenarios, %d not%n",
-                    name,
-                    mutants.size(),
-                    seeds.size(),
-                    seeds.get(seeds.size() / 2),
-                    seeds.getLast(),
-                    mutants.size() - seeds.size() - missed.size(),
-                    missed.size());
+    }
+
+    @Soak
+    @ParameterizedTest
+    @MethodSource("mutants")
+    void everyMutantIsFound(MutantList list, Mutant mutant, @TempDir Path folder, TestReporter reporter)
+            throws Exception {
+        try (var runner = MutantRunner.of(list, mutant, folder)) {
+            var found = runner.search(list.maxSeeds());
+
+            assertThat(found).as("a failing seed or scenario").isPresent();
+            reporter.publishEntry(mutant.name(), found.orElseThrow());
         }
-        assertThat(missed)
-                .as("%s: not found in %d seeds, nor by a scenario", name, SEEDS)
-                .isEmpty();
+    }
+
+    /** Without this test, any failure of the harness would count as a bug that was found. */
+    @Slow
+    @ParameterizedTest
+    @MethodSource("lists")
+    void nothingIsFoundWithoutABug(MutantList list, @TempDir Path folder) throws Exception {
+        var first = list.mutants().getFirst();
+        var harmless = new Mutant("no change", first.file(), first.code(), first.code());
+        try (var runner = MutantRunner.of(list, harmless, folder)) {
+            assertThat(runner.failingSeed(list.knownSeed(), list.knownSeed())).isEmpty();
+            assertThat(runner.search(10)).isEmpty();
+        }
     }
 }

@@ -10,17 +10,17 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.HostMessage.HostPropose;
 import dev.gyre.raft.wire.RaftWire;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Idle groups send no messages of their own, and respond without delay when they are needed. */
 class QuiescenceTest {
-    private static final int SEEDS = Integer.getInteger("raft.quiescence.seeds", 60);
+    private static final Seeds SEEDS = Seeds.of(20, 300);
     private static final List<String> GROUPS =
             IntStream.range(0, 12).mapToObj(i -> "g" + i).toList();
     private static final Duration SECOND = Duration.ofSeconds(1);
@@ -90,7 +90,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void leaderThatDiesIsReplacedThoughNobodyAsks() {
+    void crashedLeaderIsReplacedWithoutAnyRequest() {
         asleep(run -> {
             assertThat(leadersSeenBy("n1")).contains("n0");
             run.inject(new Fault.Crash("n0"));
@@ -100,7 +100,7 @@ class QuiescenceTest {
 
     /** This happens to nodes in one JVM during a garbage collection. They do not resume at the same moment. */
     @Test
-    void nodesThatStoodStillTogetherDoNotTakeEachOtherForDead() {
+    void nodesThatWerePausedTogetherDoNotSuspectEachOther() {
         asleep(run -> {
             var nodes = List.of("n0", "n1", "n2");
             for (int i = 0; i < nodes.size(); i++) {
@@ -113,7 +113,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void leaderThatDiesIsMissedByNodesThatStandStillMostOfTheTime() {
+    void crashedLeaderIsDetectedByNodesThatArePausedMostOfTheTime() {
         asleep(run -> {
             run.inject(new Fault.Crash("n0"));
             for (int millis = 0; millis < 3_000; millis += 300) {
@@ -135,7 +135,7 @@ class QuiescenceTest {
     }
 
     @Test
-    void nodeThatIsBackAtOnceFindsItsLeadersAndSleepsAgain() {
+    void nodeThatRestartsAtOnceFindsItsLeadersAndSleepsAgain() {
         asleep(run -> {
             run.inject(new Fault.Crash("n0"));
             run.inject(new Fault.Restart("n0"));
@@ -149,10 +149,11 @@ class QuiescenceTest {
 
     @Test
     void groupsThatSleepBetweenRequestsAgreeAndServeUnderAllFaults() {
-        LongStream.rangeClosed(1, SEEDS)
-                .parallel()
-                .mapToObj(seed -> new ServiceRun(seed, ServiceRun.Variant.SPORADIC))
-                .filter(run -> run.plan().groups().size() > 1)
-                .forEach(ServiceRun::run);
+        SEEDS.forEach(seed -> {
+            var run = new ServiceRun(seed, ServiceRun.Variant.SPORADIC);
+            if (run.plan().groups().size() > 1) {
+                run.run();
+            }
+        });
     }
 }

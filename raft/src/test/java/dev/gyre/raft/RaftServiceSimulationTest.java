@@ -2,17 +2,14 @@ package dev.gyre.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Seeds;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/**
- * Services with Raft groups under all faults, with an oracle that checks every event. The message of a failure starts
- * with the command that replays it.
- */
+/** Runs services with Raft groups under all faults, with an oracle that checks every event. */
 class RaftServiceSimulationTest {
-    private static final long SEED = Long.getLong("raft.service.seed", 1);
-    private static final int SEEDS = Integer.getInteger("raft.service.seeds", 50);
+    private static final Seeds SEEDS = Seeds.of(20, 10_000).pinned(944, 1347);
 
     /** How often each event must occur per run, on average, for the sweep to be meaningful. */
     private static final Map<String, Double> EXPECTED = Map.ofEntries(
@@ -35,32 +32,19 @@ class RaftServiceSimulationTest {
             Map.entry("unknown: this node caught up from a snapshot, which may or may not include it", 0.1));
 
     @Test
-    void everyHostIsToldTheSameAndServedAgainOnceFaultsEnd() {
+    void allHostsReceiveTheSameEntriesAndServeAgainOnceFaultsEnd() {
         TreeMap<String, Long> counts = new TreeMap<>();
-        for (long seed = SEED; seed < SEED + SEEDS; seed++) {
-            var run = new ServiceRun(seed);
-            try {
-                run.run();
-            } catch (RuntimeException | AssertionError failure) {
-                throw new AssertionError(
-                        "mvn test -pl raft -am -Dtest=RaftServiceSimulationTest -Dsurefire.failIfNoSpecifiedTests=false"
-                                + " -Draft.service.seed=" + seed + " -Draft.service.seeds=1\n" + run.plan() + "\n"
-                                + failure.getMessage(),
-                        failure);
-            }
-            run.counts().forEach((what, count) -> counts.merge(what, count, Long::sum));
-        }
-        if (SEEDS >= 100) {
+        SEEDS.forEach(seed -> new ServiceRun(seed).runAndCount(counts));
+        if (SEEDS.count() >= 100) {
             EXPECTED.forEach((what, share) ->
-                    assertThat(counts.getOrDefault(what, 0L)).as(what).isGreaterThan((long) (share * SEEDS)));
+                    assertThat(counts.getOrDefault(what, 0L)).as(what).isGreaterThan((long) (share * SEEDS.count())));
         }
     }
 
     @Test
     void sameSeedTakesTheSameSteps() {
-        for (long seed = SEED; seed < SEED + 3; seed++) {
-            assertThat(new ServiceRun(seed).run().hash())
-                    .isEqualTo(new ServiceRun(seed).run().hash());
-        }
+        Seeds.of(2, 20)
+                .forEach(seed -> assertThat(new ServiceRun(seed).run().hash())
+                        .isEqualTo(new ServiceRun(seed).run().hash()));
     }
 }

@@ -12,7 +12,7 @@ import java.util.List;
  * cannot be read until then, so the chunk is retried. A crash leaves the older snapshot and the entries.
  */
 final class ServiceMutants {
-    static final List<Mutant> ALL = List.of(
+    private static final List<Mutant> ALL = List.of(
             new Mutant(
                     "acknowledgements are sent before the sync",
                     "group/DeferredSends",
@@ -79,11 +79,11 @@ final class ServiceMutants {
                     "loop.random().nextLong(1L << 53)",
                     "1"),
             new Mutant(
-                    "forwarded each turn",
+                    "proposals are forwarded again in each turn",
                     "proposal/ProposalRouter",
                     "        queue.clear();\n        forwardedCount",
                     "        forwardedCount"),
-            new Mutant("the journal is not put back", "storage/JournalRecovery", "index.putBack(name, file);", ""),
+            new Mutant("the journal is not replayed", "storage/JournalRecovery", "index.putBack(name, file);", ""),
             new Mutant("groups share files", "storage/Journal", "files, group + \".\"", "files, \"raft.\""),
             new Mutant(
                     "groups share heartbeats",
@@ -91,7 +91,7 @@ final class ServiceMutants {
                     "beats.forEach(beat -> routeBeat(src, beat))",
                     "beats.forEach(beat -> groups.values().iterator().next().receive(src, unpack(beat)))"),
             new Mutant(
-                    "failed because a snapshot came",
+                    "a proposal that a snapshot skips has failed",
                     "proposal/ProposalRouter",
                     "new RaftEvent.ProposalUnknown<>(value, SKIPPED)",
                     "new RaftEvent.ProposalFailed<>(value, SKIPPED)"),
@@ -101,7 +101,7 @@ final class ServiceMutants {
                     "storage.rename(one.part.name(), ",
                     "storage.rename(one.part.file().name(), "),
             new Mutant(
-                    "a snapshot is wanted of what is in the log",
+                    "unapplied entries make a snapshot due",
                     "core/ReplicaLogState",
                     "if (appliedBytes - wantedForBytes > snapshotDueBytes",
                     "if (log.bytes() - coveredBytes - wantedForBytes > snapshotDueBytes"),
@@ -171,6 +171,9 @@ final class ServiceMutants {
                     "bootstrap/InquiryTracker",
                     " || !unanswered(members).isEmpty()",
                     ""));
+
+    static final MutantList LIST =
+            new MutantList("service", ALL, 1, ServiceRun.class, 20_000, List.of(ServiceScenarios.class));
 
     private ServiceMutants() {}
 }

@@ -60,10 +60,6 @@ final class ServiceRun {
         return plan;
     }
 
-    Map<String, Long> counts() {
-        return world.counts();
-    }
-
     /** Runs the simulation. Call this only once. */
     Report run() {
         return Simulation.<HostMessage, Runnable>of(HostMessage.class, node -> new GroupHost(node, world))
@@ -80,18 +76,18 @@ final class ServiceRun {
         return rots && !faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : faults;
     }
 
-    /** Returns a description of the first failing seed, counting from 1, or an empty string if none fails. */
-    static String firstFailure(int seeds) {
-        for (long seed = 1; seed <= seeds; seed++) {
-            try {
-                new ServiceRun(seed).run();
-            } catch (RuntimeException | AssertionError failure) {
-                var cause = failure.getCause() == null ? failure : failure.getCause();
-                return "seed " + seed + ": "
-                        + String.valueOf(cause.getMessage()).lines().findFirst().orElse("");
-            }
+    static void runSeed(long seed) {
+        new ServiceRun(seed).run();
+    }
+
+    /** Runs the simulation like {@link #run}, and adds its counts to {@code totals}. A failure names the plan. */
+    void runAndCount(Map<String, Long> totals) {
+        try {
+            run();
+        } catch (RuntimeException | AssertionError failure) {
+            throw new AssertionError(plan + "\n" + failure.getMessage(), failure);
         }
-        return "";
+        world.counts().forEach((what, count) -> totals.merge(what, count, Long::sum));
     }
 
     private void play(SimulationRun<HostMessage> run) {
@@ -169,7 +165,7 @@ final class ServiceRun {
 
     private List<String> someOf(SimulationRun<HostMessage> run) {
         List<String> left = new ArrayList<>(run.nodeIds());
-        int least = rots ? 3 : 1; // where one is damaged beyond its own repair, the others go on
+        int least = rots ? 3 : 1; // if one node cannot repair its log, the others continue
         int count = least + run.random().nextInt(plan.nodes() - least + 1);
         while (left.size() > count) {
             left.remove(run.random().nextInt(left.size()));

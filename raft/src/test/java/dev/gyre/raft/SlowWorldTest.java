@@ -12,6 +12,8 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.HostMessage.HostPropose;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.wire.RaftWire.RaftAppend;
+import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -21,13 +23,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Groups whose disks and links are always slow, and whose messages are sometimes duplicated. They elect a leader in a
- * reasonable time and send nothing needlessly. {@code -Draft.slow=all} tries more combinations and prints a table.
+ * reasonable time and send nothing needlessly. At full effort, the test tries more combinations and prints a table.
  */
 class SlowWorldTest {
-    private static final boolean IS_FULL = System.getProperty("raft.slow", "").equals("all");
+    private static final boolean IS_FULL = Effort.isFull();
     private static final List<Integer> SYNC_MILLIS = IS_FULL ? List.of(5, 50, 150, 300, 1_000) : List.of(5, 300);
     private static final List<Integer> LINK_MILLIS = IS_FULL ? List.of(1, 20, 50, 100, 200) : List.of(1, 100, 200);
-    private static final int SEEDS = IS_FULL ? 5 : 1;
+    private static final Seeds SEEDS = Seeds.of(1, 5);
 
     /** The mean duration of a sync on the simulated disk when it is not slowed. */
     private static final double SYNC_MEAN_MILLIS = 0.5;
@@ -136,23 +138,22 @@ class SlowWorldTest {
     }
 
     @Test
-    void slowGroupsGetALeaderAndSendNothingInVain() {
-        var table = new StringBuilder("  sync   link  leader at   rounds  leaders  sent/needed\n");
-        boolean isGood = true;
-        for (int sync : SYNC_MILLIS) {
-            for (int link : LINK_MILLIS) {
-                for (long seed = 1; seed <= SEEDS; seed++) {
+    void slowGroupsElectALeaderAndResendFewEntries() {
+        var header = "  sync   link  leader at   rounds  leaders  sent/needed\n";
+        var table = new StringBuilder(header);
+        SEEDS.forEach(seed -> {
+            for (int sync : SYNC_MILLIS) {
+                for (int link : LINK_MILLIS) {
                     var run = new Run(sync, link);
                     run.play(seed);
-                    boolean holds = run.isLedInTime() && run.seen.share() <= SENT_MAX;
-                    isGood &= holds;
-                    table.append(run).append(holds ? "\n" : "  TOO MUCH\n");
+                    table.append(run).append('\n');
+                    assertThat(run.isLedInTime()).as("%s%s", header, run).isTrue();
+                    assertThat(run.seen.share()).as("%s%s", header, run).isLessThanOrEqualTo(SENT_MAX);
                 }
             }
-        }
+        });
         if (IS_FULL) {
             System.out.print(table);
         }
-        assertThat(isGood).as(table.toString()).isTrue();
     }
 }

@@ -4,24 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.AdminFault;
 import dev.gyre.core.simulation.AdminPlan;
-import dev.gyre.core.simulation.SimulationFailure;
+import dev.gyre.testsupport.Seeds;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Grows, shrinks, replaces and wipes the members of a replicated store amid all other faults. The properties {@code
- * raft.admin.seed} and {@code raft.admin.seeds} choose the seeds. If there is only one, a failure is shrunk,
- * unless {@code raft.admin.shrink} is false.
+ * Grows, shrinks, replaces and wipes the members of a replicated store amid all other faults. If a single seed is
+ * replayed, its failure is shrunk.
  */
 class AdministrationSweepTest {
-    private static final long FIRST_SEED = Long.getLong("raft.admin.seed", 1);
-    private static final int SEEDS = Integer.getInteger("raft.admin.seeds", 50);
-    private static final boolean SHRINKS = Boolean.parseBoolean(System.getProperty("raft.admin.shrink", "true"));
+    private static final Seeds SEEDS = Seeds.of(10, 10_000);
 
     /** Fewer seeds need not exercise everything. */
     private static final int REPRESENTATIVE_SEEDS = 100;
@@ -45,46 +40,27 @@ class AdministrationSweepTest {
 
     @Test
     void noAcknowledgedWriteIsLostAndEveryMemberRecovers() {
-        if (SEEDS == 1) {
-            var simulation = StoreSweep.simulation(FIRST_SEED, Store::new);
-            if (SHRINKS) {
+        SEEDS.forEach(seed -> {
+            var simulation = StoreSweep.simulation(seed, Store::new);
+            if (SEEDS.isReplay()) {
                 simulation.test(StoreSweep::play);
-            } else {
-                simulation.run(FIRST_SEED, StoreSweep::play);
+                return;
             }
-            return;
-        }
-        var failures = LongStream.range(FIRST_SEED, FIRST_SEED + SEEDS)
-                .parallel()
-                .mapToObj(this::failure)
-                .flatMap(Optional::stream)
-                .toList();
-        assertThat(failures.size())
-                .withFailMessage(
-                        () -> failures.size() + " of " + SEEDS + " seeds fail:\n" + String.join("\n", failures))
-                .isZero();
-        if (SEEDS >= REPRESENTATIVE_SEEDS) {
-            assertThat(exercised)
-                    .containsOnlyKeys(PROCEDURES)
-                    .allSatisfy((procedure, count) ->
-                            assertThat(count).as(procedure).isGreaterThanOrEqualTo(SEEDS / 20));
-        }
-    }
-
-    private Optional<String> failure(long seed) {
-        try {
-            StoreSweep.simulation(seed, Store::new).run(seed, run -> {
+            simulation.run(seed, run -> {
                 var founders = run.nodeIds();
                 StoreSweep.play(run);
                 run.check(() -> count(founders, run.administered()));
             });
-            return Optional.empty();
-        } catch (SimulationFailure failure) {
-            return Optional.of("-Draft.admin.seed=" + seed + " -Draft.admin.seeds=1 replays: " + failure.getCause());
+        });
+        if (SEEDS.count() >= REPRESENTATIVE_SEEDS) {
+            assertThat(exercised)
+                    .containsOnlyKeys(PROCEDURES)
+                    .allSatisfy((procedure, count) ->
+                            assertThat(count).as(procedure).isGreaterThanOrEqualTo(SEEDS.count() / 20));
         }
     }
 
-    private synchronized void count(List<String> founders, List<AdminPlan.Step> steps) {
+    private void count(List<String> founders, List<AdminPlan.Step> steps) {
         var known = new HashSet<>(founders);
         var joined = new HashSet<String>();
         for (var step : steps) {

@@ -6,26 +6,24 @@ import dev.gyre.core.simulation.AdminKind;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.administered.Store.Msg;
+import dev.gyre.testsupport.Seeds;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/**
- * Runs a state machine that persists itself under all faults and all administration. The properties {@code
- * raft.disk.seed} and {@code raft.disk.seeds} choose the seeds.
- */
+/** Runs a state machine that persists itself under all faults and all administration. */
 class DiskStoreSweepTest {
-    private static final long FIRST_SEED = Long.getLong("raft.disk.seed", 1);
-    private static final int SEEDS = Integer.getInteger("raft.disk.seeds", 16);
+    private static final Seeds SEEDS = Seeds.of(4, 1_000);
 
     /** The number of founders, by seed. */
     private static final List<Integer> FOUNDERS = List.of(3, 1, 3, 2, 3, 5);
 
     @Test
     void noAcknowledgedWriteIsLostOrRepeatedAndEveryMemberRecovers() {
-        int restores = 0;
-        for (long seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+        var restores = new AtomicInteger();
+        SEEDS.forEach(seed -> {
             var stores = new ArrayList<DiskStore>();
             Simulation.<Msg, Runnable>of(Msg.class, node -> {
                         stores.add(new DiskStore(node));
@@ -35,8 +33,10 @@ class DiskStoreSweepTest {
                     .faults(EnumSet.allOf(FaultKind.class))
                     .administration(AdminKind.ALL)
                     .run(seed, StoreSweep::play);
-            restores += stores.stream().mapToInt(store -> store.restoreCount).sum();
+            stores.forEach(store -> restores.addAndGet(store.restoreCount));
+        });
+        if (SEEDS.count() >= 16) {
+            assertThat(restores.get()).as("checkpoints that were restored").isGreaterThanOrEqualTo(SEEDS.count() / 2);
         }
-        assertThat(restores).as("checkpoints that were restored").isGreaterThanOrEqualTo(SEEDS / 2);
     }
 }

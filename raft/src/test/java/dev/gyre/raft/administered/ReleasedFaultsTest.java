@@ -3,6 +3,9 @@ package dev.gyre.raft.administered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.SimulationFailure;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
@@ -15,8 +18,11 @@ import org.junit.jupiter.api.io.TempDir;
  * Shows that the sweep of {@link AdministrationSweepTest} can find lost writes, by running it on the Raft of release
  * c6f5d1cb, which loses them in two ways.
  */
+@Slow
+@Needs(Program.GIT)
 class ReleasedFaultsTest {
-    private static final int SEEDS = 300;
+    /** The search ends at the first seed that finds the fault, so its length does not depend on the effort. */
+    private static final int MAX_SEEDS = 300;
 
     /** A node that joined later votes at once after it was wiped. */
     private static final Pattern JOINED_NODE = Pattern.compile("wipes (n\\d+) and restarts \\1 with --join");
@@ -47,7 +53,7 @@ class ReleasedFaultsTest {
     public static final class Search implements Function<Pattern, Optional<String>> {
         @Override
         public Optional<String> apply(Pattern wipe) {
-            for (long seed = 1; seed <= SEEDS; seed++) {
+            for (long seed = 1; seed <= MAX_SEEDS; seed++) {
                 var simulation = StoreSweep.simulation(seed, Store::ofRelease);
                 long tried = seed;
                 var story = failure(() -> simulation.run(tried, StoreSweep::play))

@@ -1,12 +1,13 @@
 package dev.gyre.raft.core;
 
 import dev.gyre.raft.Mutant;
+import dev.gyre.raft.MutantList;
 import java.util.List;
 
 /** Bugs that are planted in the core, one at a time, to check that the tests find them. */
 public final class CoreMutants {
     /** The mutants. Each is a bug that a Raft implementation has shipped with, or plausibly could have. */
-    public static final List<Mutant> ALL = List.of(
+    private static final List<Mutant> ALL = List.of(
             new Mutant(
                     "vote is not written",
                     "core/RoleContext",
@@ -27,7 +28,7 @@ public final class CoreMutants {
                     "core/VoteHandler",
                     "node.canVoteFor(request.from())\n                && request.last()",
                     "node.canVoteFor(request.from())\n                || request.last()"),
-            new Mutant("vote said before it is durable", "core/VoteHandler", "node.sendWhenDurable(", "node.sendNow("),
+            new Mutant("vote sent before it is durable", "core/VoteHandler", "node.sendWhenDurable(", "node.sendNow("),
             new Mutant(
                     "own vote counts before it is durable",
                     "core/Candidate",
@@ -89,7 +90,7 @@ public final class CoreMutants {
                     "if (log.termAt(entry.index()) == entry.term()) {\n                return;\n            }\n            replica.truncateFrom(entry.index());",
                     "return;"),
             new Mutant(
-                    "late append cuts off what follows",
+                    "late append truncates later entries",
                     "core/Follower",
                     "log.termAt(entry.index()) == entry.term()",
                     "false"),
@@ -104,7 +105,7 @@ public final class CoreMutants {
                     "Math.min(node.replica().commitIndex(), progress.matchIndex());\n        progress.commitIndexSent",
                     "node.replica().commitIndex();\n        progress.commitIndexSent"),
             new Mutant(
-                    "writes that were cut off vouch",
+                    "truncated writes count as durable",
                     "core/DurabilityTracker",
                     "pending.setValue(i, index - 1);",
                     "pending.value(i);"),
@@ -146,12 +147,12 @@ public final class CoreMutants {
                     "if (!node.replica().isMembershipCommitted()) {\n            return;",
                     "if (target != null && !node.replica().isMembershipCommitted()) {\n            return;"),
             new Mutant(
-                    "lost proposals are not told",
+                    "lost proposals are not reported",
                     "core/DeposedLeaderProposals",
                     "lost(tenure.term, Math.max(index, tenure.firstIndex), tenure.lastIndex, output);",
                     ""),
             new Mutant(
-                    "votes for who lacks what it lost itself",
+                    "votes for a candidate that lacks the entries it lost itself",
                     "core/ReplicaLogState",
                     "return hasLostEntries() ? lacksUpTo : log.last();",
                     "return log.last();"),
@@ -161,23 +162,23 @@ public final class CoreMutants {
                     "if (members.isQuorum(node -> !ends.containsKey(node))) {",
                     "if (ends.isEmpty()) {"),
             new Mutant(
-                    "gives up entries on an early word",
+                    "gives up entries on a request from before the loss",
                     "core/LostEntryWitnesses",
                     "if (term > lossTerm) {",
                     "if (term > 0) {"),
             new Mutant("leads though it lacks entries", "core/RoleContext", "&& !replica.hasLostEntries()", ""),
             new Mutant(
-                    "forgets that it lacks entries with the first that comes",
+                    "forgets its loss when the first entry arrives",
                     "core/ReplicaLogState",
                     "log.last().isAtLeastAsUpToDateAs(lacksUpTo)",
                     "!writeBuilder.isEmpty()"),
             new Mutant(
-                    "commit index taken on an acknowledgement of what is lost",
+                    "commit index accepted although entries are lost",
                     "core/Follower",
                     "if (!node.replica().hasLostEntries()) {",
                     "if (heartbeat.commitIndex() >= 0) {"),
             new Mutant(
-                    "leader is not told that entries are lost",
+                    "lost entries are not reported to the leader",
                     "core/Follower",
                     "if (replica.hasLostEntries()) {",
                     "if (replica.log().lastIndex() < 0) {"),
@@ -192,10 +193,18 @@ public final class CoreMutants {
                     "progress.resetMatchIndex();",
                     "progress.markActive();"),
             new Mutant(
-                    "who may be removed does not campaign",
+                    "a voter whose removal is uncommitted does not campaign",
                     "core/RoleContext",
                     "replica.mayBeVoter(id)",
-                    "replica.membership().isVoter(id)"));
+                    "replica.membership().isVoter(id)"),
+            new Mutant(
+                    "a lost snapshot chunk is not resent",
+                    "core/SnapshotTransfer",
+                    "inFlight.getFirst().id <= id",
+                    "false"));
+
+    public static final MutantList LIST =
+            new MutantList("core", ALL, 1, Sweep.class, 20_000, List.of(ScenarioFiles.class));
 
     private CoreMutants() {}
 }

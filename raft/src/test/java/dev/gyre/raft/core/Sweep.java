@@ -8,18 +8,8 @@ import java.util.List;
 final class Sweep {
     private Sweep() {}
 
-    /** Describes the first failure among the seeds 1 to {@code seeds}, or returns an empty string if all pass. */
-    static String firstFailure(int seeds) {
-        for (long seed = 1; seed <= seeds; seed++) {
-            try {
-                run(new Cluster(seed, false));
-            } catch (RuntimeException | AssertionError failure) {
-                String why =
-                        String.valueOf(failure.getMessage()).lines().findFirst().orElse("");
-                return "seed " + seed + ": " + (why.isEmpty() ? failure.toString() : why);
-            }
-        }
-        return "";
+    static void runSeed(long seed) {
+        run(new Cluster(seed, false));
     }
 
     static void run(Cluster cluster) {

@@ -8,10 +8,12 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots of a state that copies itself, and changes while the copy is encoded. */
@@ -41,14 +43,14 @@ class CopiedStateTest {
     }
 
     /** The simulator compares each restored state with the state that the replicas had at its index. */
-    private static void simulate(boolean sharesItsList) {
+    private static void simulate(boolean sharesItsList, long seed) {
         Simulation.of(
                         Msg.class,
                         (NodeContext<Msg, RaftEvent<Command<Msg>>> node) -> new ReplicatedNode<>(
                                 node, Msg.class, Numbers.class, new Numbers(new ArrayList<>(), sharesItsList)))
                 .faults(FaultKind.USUAL)
                 .earlySnapshots(true)
-                .sweep(1, 5, run -> {
+                .run(seed, run -> {
                     var client = run.client();
                     run.every(Duration.ofMillis(20), () -> {
                         var unused = client.call(run.anyNode(), new Msg.Add(run.nowNanos()), Duration.ofSeconds(2));
@@ -57,10 +59,14 @@ class CopiedStateTest {
     }
 
     @Test
-    void simulatorAcceptsAnIndependentCopyAndReportsASharedOne() {
-        simulate(false);
+    void simulatorAcceptsAnIndependentCopy() {
+        Seeds.of(1, 20).forEach(seed -> simulate(false, seed));
+    }
 
-        assertThatThrownBy(() -> simulate(true)).hasMessageContaining("state.all is of size");
+    @Test
+    void simulatorReportsASharedCopy() {
+        assertThatThrownBy(() -> LongStream.rangeClosed(1, 5).forEach(seed -> simulate(true, seed)))
+                .hasMessageContaining("state.all is of size");
     }
 
     @Test

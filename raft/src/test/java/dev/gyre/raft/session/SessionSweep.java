@@ -44,19 +44,11 @@ final class SessionSweep {
         restored = new Sessions<>(settings, CODEC);
     }
 
-    /** Describes the first seed that fails, or returns an empty string if all pass. */
-    static String firstFailure(int seeds) {
-        for (long seed = 1; seed <= seeds; seed++) {
-            try {
-                new SessionSweep(seed).run();
-            } catch (AssertionError | RuntimeException failure) {
-                return "seed " + seed + ": " + failure;
-            }
-        }
-        return "";
+    static void runSeed(long seed) {
+        new SessionSweep(seed).run();
     }
 
-    /** How often each outcome was seen with a seed, by its name. */
+    /** Runs a seed, and returns how often each outcome occurred, by name. */
     static SortedMap<String, Integer> outcomes(long seed) {
         var sweep = new SessionSweep(seed);
         sweep.run();

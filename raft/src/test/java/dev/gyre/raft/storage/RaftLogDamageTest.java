@@ -20,6 +20,7 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.Write;
+import dev.gyre.testsupport.Slow;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -116,14 +117,14 @@ class RaftLogDamageTest {
     }
 
     @Test
-    void logThatWasClosedIsFoundAsItWas() {
+    void closedLogIsRecoveredUnchanged() {
         filled(60).close();
         assertThat(recovered(disk)).isEqualTo(model.current());
         assertThat(recovered(disk)).isEqualTo(model.current());
     }
 
     @Test
-    void lastBatchIsThereWholeOrNotAtAllWhereverTheFileEnds() {
+    void lastBatchIsRecoveredWholeOrNotAtAllWhereverTheFileEnds() {
         var log = filledTightly(10);
         int from = bytes(disk, lastSegment()).length;
         var pledge = bytes(disk, DurabilityPledgeFile.NAME);
@@ -163,7 +164,7 @@ class RaftLogDamageTest {
      *
      * @return whether entries were missing
      */
-    private boolean isMended(SortedMap<String, byte[]> files, String what) {
+    private boolean isRepaired(SortedMap<String, byte[]> files, String what) {
         var storage = with(files);
         var log = open(storage);
         var found = log.recovered().outcome().orThrow();
@@ -183,9 +184,9 @@ class RaftLogDamageTest {
         var refilled = LogModel.refill(again, found, expected);
         again.sync();
         assertThat(again.lacksUpTo()).as(what).isEqualTo(Position.START);
-        var mended = open(storage);
-        assertThat(mended.recovered().outcome().orThrow()).as(what).isEqualTo(refilled);
-        assertThat(mended.lacksUpTo()).as(what).isEqualTo(Position.START);
+        var repaired = open(storage);
+        assertThat(repaired.recovered().outcome().orThrow()).as(what).isEqualTo(refilled);
+        assertThat(repaired.lacksUpTo()).as(what).isEqualTo(Position.START);
         return true;
     }
 
@@ -193,45 +194,46 @@ class RaftLogDamageTest {
      * Prints a table. Each damaged byte must be harmless or be reported and repaired; even a refusal to open fails the
      * test.
      */
+    @Slow
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void badByteAnywhereCostsNothingOrIsToldAndMended(boolean isWholeByte) {
+    void damageToAnyByteIsHarmlessOrReportedAndRepaired(boolean isWholeByte) {
         filled(40).close();
         System.out.printf(
                 "%-28s %6s %9s %15s%n",
                 isWholeByte ? "all bits of a byte in" : "one bit of a byte in", "places", "repaired", "without effect");
-        int inAll = 0;
+        int total = 0;
         for (var name : disk.list()) {
             var sound = files();
             int size = get(sound, name).length;
-            int mended = 0;
+            int repaired = 0;
             for (int at = 0; at < size; at++) {
                 byte change = (byte) (isWholeByte ? -1 : 1 << (at % 8));
                 get(sound, name)[at] ^= change;
-                mended += isMended(sound, name + " " + at) ? 1 : 0;
+                repaired += isRepaired(sound, name + " " + at) ? 1 : 0;
                 get(sound, name)[at] ^= change;
             }
-            System.out.printf("%-28s %6d %9d %15d%n", name, size, mended, size - mended);
-            inAll += mended;
+            System.out.printf("%-28s %6d %9d %15d%n", name, size, repaired, size - repaired);
+            total += repaired;
         }
-        assertThat(inAll).isGreaterThan(500);
+        assertThat(total).isGreaterThan(500);
     }
 
     @Test
-    void missingOrShortFileCostsNothingOrIsToldAndMended() {
+    void missingOrTruncatedFileIsHarmlessOrReportedAndRepaired() {
         filled(60).close();
-        int mended = 0;
+        int repaired = 0;
         for (var name : disk.list()) {
             var files = files();
             var whole = get(files, name);
             files.remove(name);
-            mended += isMended(files, "without " + name) ? 1 : 0;
+            repaired += isRepaired(files, "without " + name) ? 1 : 0;
             files.put(name, Arrays.copyOf(whole, whole.length / 2));
-            mended += isMended(files, "half of " + name) ? 1 : 0;
+            repaired += isRepaired(files, "half of " + name) ? 1 : 0;
             files.put(name, new byte[0]);
-            mended += isMended(files, "nothing of " + name) ? 1 : 0;
+            repaired += isRepaired(files, "nothing of " + name) ? 1 : 0;
         }
-        assertThat(mended).isGreaterThan(5);
+        assertThat(repaired).isGreaterThan(5);
     }
 
     @Test
