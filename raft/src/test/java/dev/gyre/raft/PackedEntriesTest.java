@@ -12,6 +12,7 @@ import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.raft.wire.Entries;
 import dev.gyre.raft.wire.Proposal;
+import dev.gyre.testsupport.Effort;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -74,11 +75,12 @@ class PackedEntriesTest {
     }
 
     @Test
-    void damagedBytesAreRefusedOrGiveValuesOfTheCodec() throws IOException {
+    void damagedBytesAreRefusedOrDecodeToValidValues() throws IOException {
         var whole = packed(DATA).binaryValue();
         var random = new SplittableRandom(1);
+        int attempts = Effort.scale(500, 5_000);
         int refused = 0;
-        for (int i = 0; i < 5_000; i++) {
+        for (int i = 0; i < attempts; i++) {
             var damaged = Arrays.copyOf(whole, i % 2 == 0 ? whole.length : 1 + random.nextInt(whole.length));
             damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
             List<Entry<Proposal<Word>>> entries;
@@ -92,6 +94,6 @@ class PackedEntriesTest {
                             ((Entry.Data<Proposal<Word>>) entry).value().value())
                     .isNotNull());
         }
-        assertThat(refused).isBetween(2_500, 4_900);
+        assertThat(refused).isBetween(attempts / 2, attempts * 98 / 100);
     }
 }

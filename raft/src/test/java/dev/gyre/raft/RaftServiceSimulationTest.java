@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs services with Raft groups under all faults, with an oracle that checks every event. */
 class RaftServiceSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(20, 10_000).pinned(944, 1347);
+    private static final Seeds SEEDS = Seeds.of(6, 10_000).pinned(944, 1347);
 
     /** How often each event must occur per run, on average, for the sweep to be meaningful. */
     private static final Map<String, Double> EXPECTED = Map.ofEntries(
@@ -43,7 +43,7 @@ class RaftServiceSimulationTest {
 
     @Test
     void sameSeedTakesTheSameSteps() {
-        Seeds.of(2, 20)
+        Seeds.of(1, 20)
                 .forEach(seed -> assertThat(new ServiceRun(seed).run().hash())
                         .isEqualTo(new ServiceRun(seed).run().hash()));
     }

@@ -14,15 +14,15 @@ import java.util.List;
 final class ServiceMutants {
     private static final List<Mutant> ALL = List.of(
             new Mutant(
-                    "acknowledgements are sent before the sync",
-                    "group/DeferredSends",
-                    "if (afterToken <= durableToken) {",
-                    "if (true) {"),
-            new Mutant(
                     "duplicates of forwarded proposals are accepted",
                     "proposal/ForwardDeduplicator",
                     "window.isNew(proposal.ticket())",
                     "window.isNew(proposal.ticket()) || true"),
+            new Mutant(
+                    "acknowledgements are sent before the sync",
+                    "group/DeferredSends",
+                    "if (afterToken <= durableToken) {",
+                    "if (true) {"),
             new Mutant(
                     "a write is reported durable before the sync",
                     "group/Group",

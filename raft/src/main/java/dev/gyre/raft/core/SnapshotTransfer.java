@@ -122,7 +122,10 @@ final class SnapshotTransfer {
             answeredId = id;
             adaptTimeout();
         }
-        if (id == RaftCore.NO_CHUNK_ID ? !isProgress && unnumbered.showsLoss(offset, acknowledged) : showsLoss(id)) {
+        boolean isLost = id == RaftCore.NO_CHUNK_ID
+                ? !isProgress && unnumbered.showsLoss(offset, acknowledged)
+                : showsLoss(id);
+        if (isLost) {
             resumeFrom(offset);
         }
         return isProgress || isNewAnswer;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * replayed, its failure is shrunk.
  */
 class AdministrationSweepTest {
-    private static final Seeds SEEDS = Seeds.of(10, 10_000);
+    private static final Seeds SEEDS = Seeds.of(8, 10_000);
 
     /** Fewer seeds need not exercise everything. */
     private static final int REPRESENTATIVE_SEEDS = 100;

@@ -2,6 +2,7 @@ package dev.gyre.raft.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Slow;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -36,7 +37,7 @@ class FarFollowerTest {
 
     /** Two nodes with a link between them, and disks without latency. */
     private static final class World {
-        private record Arrival(long atNanos, long number, Message<String> message) {}
+        private record Arrival(long atNanos, long number, Message<String> message, long chunkId) {}
 
         private final PriorityQueue<Arrival> underWay =
                 new PriorityQueue<>(Comparator.comparingLong(Arrival::atNanos).thenComparingLong(Arrival::number));
@@ -74,7 +75,7 @@ class FarFollowerTest {
         }
 
         /** Sends a message. The leader's messages share the bandwidth of the link; replies are negligible. */
-        private void send(Message<String> message) {
+        private void send(Message<String> message, long chunkId) {
             if (isAway) {
                 return;
             }
@@ -83,14 +84,21 @@ class FarFollowerTest {
                 freeAtNanos = Math.max(freeAtNanos, now) + bytes(message) * SECOND / bytesPerSecond;
                 left = freeAtNanos;
             }
-            underWay.add(new Arrival(left + AWAY_NANOS, sent++, message));
+            underWay.add(new Arrival(left + AWAY_NANOS, sent++, message, chunkId));
         }
 
         private void step(RaftCore<String> core, Input<String> input) {
-            var output = core.step(input, now);
-            output.send().forEach(this::send);
-            output.chunks().forEach(chunk -> send(chunk.with(new byte[chunk.lengthBytes()])));
-            output.sendWhenDurable().forEach(this::send);
+            step(core, input, RaftCore.NO_CHUNK_ID);
+        }
+
+        private void step(RaftCore<String> core, Input<String> input, long chunkId) {
+            var output = core.step(input, chunkId, now);
+            output.send().forEach(message -> send(message, RaftCore.NO_CHUNK_ID));
+            for (int i = 0; i < output.chunks().size(); i++) {
+                var chunk = output.chunks().get(i);
+                send(chunk.with(new byte[chunk.lengthBytes()]), output.chunkIds().get(i));
+            }
+            output.sendWhenDurable().forEach(message -> send(message, output.answeredChunkId()));
             output.write().ifPresent(write -> step(core, new Input.Persisted<>(write.token())));
             if (output.notices().stream().anyMatch(Notice.SnapshotWanted.class::isInstance)) {
                 var taken = core.snapshotAt(core.status().commitIndex()).withContent(STATE_BYTES, checksum);
@@ -124,16 +132,18 @@ class FarFollowerTest {
                 } else if (now >= tick) {
                     step(leader, new Input.Tick<>());
                 } else {
-                    var message = underWay.remove().message();
-                    step(message.to().equals("n1") ? leader : follower, new Input.Received<>(message));
+                    var next = underWay.remove();
+                    var receiver = next.message().to().equals("n1") ? leader : follower;
+                    step(receiver, new Input.Received<>(next.message()), next.chunkId());
                 }
             }
             return now - begun;
         }
     }
 
+    @Slow
     @Test
-    void stateComesOverALongLinkInTheTimeThatItsBytesTake() {
+    void snapshotTransferOverALongLinkIsLimitedByBandwidth() {
         var table = new StringBuilder(
                 "500 MB over 50 ms, while 4 MB/s are written\n  link MB/s  needed s   took s  times\n");
         boolean isInTime = true;

@@ -2,6 +2,7 @@ package dev.gyre.raft.core;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -56,7 +57,7 @@ final class TransferBench {
     }
 
     /** Returns the chunks and probes that the follower has not processed. A test removes those that are lost. */
-    ArrayDeque<Sent> inFlight() {
+    Deque<Sent> inFlight() {
         return inFlight;
     }
 

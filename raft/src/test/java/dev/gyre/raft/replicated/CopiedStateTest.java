@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots of a state that copies itself, and changes while the copy is encoded. */
@@ -43,14 +42,14 @@ class CopiedStateTest {
     }
 
     /** The simulator compares each restored state with the state that the replicas had at its index. */
-    private static void simulate(boolean sharesItsList, long seed) {
+    private static void simulate(boolean sharesItsList, long firstSeed, int seeds) {
         Simulation.of(
                         Msg.class,
                         (NodeContext<Msg, RaftEvent<Command<Msg>>> node) -> new ReplicatedNode<>(
                                 node, Msg.class, Numbers.class, new Numbers(new ArrayList<>(), sharesItsList)))
                 .faults(FaultKind.USUAL)
                 .earlySnapshots(true)
-                .run(seed, run -> {
+                .sweep(firstSeed, seeds, run -> {
                     var client = run.client();
                     run.every(Duration.ofMillis(20), () -> {
                         var unused = client.call(run.anyNode(), new Msg.Add(run.nowNanos()), Duration.ofSeconds(2));
@@ -60,13 +59,13 @@ class CopiedStateTest {
 
     @Test
     void simulatorAcceptsAnIndependentCopy() {
-        Seeds.of(1, 20).forEach(seed -> simulate(false, seed));
+        var seeds = Seeds.of(1, 20);
+        simulate(false, seeds.first(), seeds.count());
     }
 
     @Test
     void simulatorReportsASharedCopy() {
-        assertThatThrownBy(() -> LongStream.rangeClosed(1, 5).forEach(seed -> simulate(true, seed)))
-                .hasMessageContaining("state.all is of size");
+        assertThatThrownBy(() -> simulate(true, 1, 5)).hasMessageContaining("state.all is of size");
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A state that plain JSON would change stays the same through crashes, with or without snapshots. */
 class ReplicatedStateTest {
+    private static final Seeds SEEDS = Seeds.of(1, 20);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     sealed interface Msg {
@@ -58,7 +60,7 @@ class ReplicatedStateTest {
         Simulation.of(Msg.class, ReplicatedStateTest::replica)
                 .faults(FaultKind.USUAL)
                 .earlySnapshots(true)
-                .sweep(1, 3, run -> {
+                .sweep(SEEDS.first(), SEEDS.count(), run -> {
                     var client = run.client();
                     List<Long> acknowledged = new ArrayList<>();
                     run.every(Duration.ofMillis(200), () -> {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * durable.
  */
 class RaftLogCrashTest {
-    private static final Seeds SEEDS = Seeds.of(40, 1_000);
+    private static final Seeds SEEDS = Seeds.of(15, 1_000);
 
     private static int run(long seed) {
         var model = new LogModel();

@@ -7,6 +7,7 @@ import dev.gyre.core.MemoryStorage;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.host.DirectoryStorage;
+import dev.gyre.testsupport.Slow;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ class RaftLogReaderTest {
     }
 
     @Test
-    void logIsToldAsANodeFindsIt() {
+    void readerReportsTheLogThatANodeRecovers() {
         for (int syncs : List.of(0, 1, 10, 60, 200)) {
             var disk = new MemoryStorage();
             var fresh = new RaftLogReaderTest();
@@ -110,8 +111,9 @@ class RaftLogReaderTest {
         }
     }
 
+    @Slow
     @Test
-    void readerTellsEachDamageAndTheRest() {
+    void readerReportsEachDamageAndTheIntactBatches() {
         var disk = new MemoryStorage();
         fill(disk, 40, true);
         var files = files(disk);
@@ -141,7 +143,7 @@ class RaftLogReaderTest {
     }
 
     @Test
-    void spaceThatWasWrittenAheadIsNeitherTornNorDamaged() {
+    void preallocatedSpaceIsNeitherTornNorDamaged() {
         var disk = new MemoryStorage();
         var log = RaftLog.open(disk, LogModel.preallocating(SEGMENT_BYTES), LogModel.CODEC);
         var random = new SplittableRandom(7);
@@ -157,7 +159,7 @@ class RaftLogReaderTest {
     }
 
     @Test
-    void tornEndIsToldWhereverTheFileEnds() {
+    void tornEndIsReportedWhereverTheFileEnds() {
         var disk = new MemoryStorage();
         fill(disk, 10, false);
         var files = files(disk);
@@ -235,7 +237,7 @@ class RaftLogReaderTest {
     }
 
     @Test
-    void folderOfANodeThatRunsIsRead(@TempDir Path temp) throws Exception {
+    void folderOfARunningNodeCanBeRead(@TempDir Path temp) throws Exception {
         var folder = temp.resolve("n0");
         try (var node = new DirectoryStorage(folder, Runnable::run, Runnable::run)) {
             fill(node, 40, false);
