@@ -83,7 +83,7 @@ class IdentityTest {
     }
 
     @Test
-    void groupBeginsAtOnceWhenAllAreThereAndSoonWithoutOneOfThem() {
+    void groupIsFoundedAtOnceByAllNodesAndSoonWithoutOneOfThem() {
         List<Boolean> led = new ArrayList<>();
         run(run -> {
             run.after(Duration.ofMillis(700), () -> led.add(hasLeader("n0", "n1", "n2")));
@@ -103,10 +103,6 @@ class IdentityTest {
 
     @Test
     void logOfAnotherGroupOfTheSameNameIsNotMixedWithIt() {
-        beginAnewWithoutOne();
-    }
-
-    void beginAnewWithoutOne() {
         run(run -> {
             propose(run, 1, "n0", 3);
             at(run, 3, () -> {
@@ -126,7 +122,7 @@ class IdentityTest {
     }
 
     @Test
-    void majorityWithoutLogsBeginsNothingWhileSomebodyHasALog() {
+    void majorityWithoutLogsWaitsWhileAnotherNodeHasALog() {
         run(run -> {
             propose(run, 1, "n0", 3);
             at(run, 3, () -> {
@@ -141,11 +137,7 @@ class IdentityTest {
 
     /** n1 has missed the last entry. n2 acknowledged it, but has since lost its log. */
     @Test
-    void nodeThatLostItsLogElectsNobodyWhoLacksWhatItAcknowledged() {
-        loseWhatWasAcknowledged();
-    }
-
-    void loseWhatWasAcknowledged() {
+    void nodeThatLostItsLogElectsNoCandidateThatLacksAcknowledgedEntries() {
         List<Boolean> led = new ArrayList<>();
         run(run -> {
             propose(run, 1, "n0", 2);
@@ -188,11 +180,7 @@ class IdentityTest {
 
     /** n4 may have obtained the vote of n3 in a term that no other node knows, and may still count it. */
     @Test
-    void nodeThatLostItsLogWaitsForAllWhoMayCountOnItsVote() {
-        waitForAll();
-    }
-
-    void waitForAll() {
+    void nodeThatLostItsLogWaitsForAllOtherVoters() {
         List<String> waits = new ArrayList<>();
         run(5, run -> {
             propose(run, 1, "n0", 3);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.raft.core.CoreMutants;
 import dev.gyre.raft.session.SessionMutants;
+import dev.gyre.raft.storage.StorageMutants;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that the simulations find planted bugs, and that scenarios find the few that need a rare chain of events. */
 class MutantsTest {
     static List<MutantList> lists() {
-        return List.of(CoreMutants.LIST, ServiceMutants.LIST, SessionMutants.LIST);
+        return List.of(CoreMutants.LIST, ServiceMutants.LIST, SessionMutants.LIST, StorageMutants.LIST);
     }
 
     static Stream<Arguments> mutants() {

@@ -101,11 +101,6 @@ final class ServiceMutants {
                     "storage.rename(one.part.name(), ",
                     "storage.rename(one.part.file().name(), "),
             new Mutant(
-                    "unapplied entries make a snapshot due",
-                    "core/ReplicaLogState",
-                    "if (appliedBytes - wantedForBytes > snapshotDueBytes",
-                    "if (log.bytes() - coveredBytes - wantedForBytes > snapshotDueBytes"),
-            new Mutant(
                     "entries are delivered before the snapshot that precedes them",
                     "group/Group",
                     "applyQueue.addRestore(output.restore().get());\n        }\n        applyQueue.addEntries(output.committed());",
@@ -116,11 +111,6 @@ final class ServiceMutants {
                     "if (isLoading(items.getFirst(), sent == sentAhead)) {",
                     "if (isLoading(items.getFirst(), true) && items.add(items.removeFirst())"
                             + " && isLoading(items.getFirst(), true)) {"),
-            new Mutant(
-                    "a snapshot counts before it is written",
-                    "storage/SnapshotFiles",
-                    "one -> one.part.file().sync()",
-                    "one -> Promise.of(new Outcome.Ok<>(new Storage.Synced()))"),
             new Mutant(
                     "a proposal forwarded for one term is accepted in another",
                     "proposal/ProposalRouter",

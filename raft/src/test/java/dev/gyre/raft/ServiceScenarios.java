@@ -39,10 +39,14 @@ final class ServiceScenarios {
             "a follower learns that its forwarded proposals are lost", ServiceScenarios::lostAfterForwarding,
             "a follower learns that it forwarded to a crashed leader", ServiceScenarios::leaderCrashed,
             "a restored state is delivered before later entries", ServiceScenarios::restoredBeforeEntries,
-            "two groups of one name are not mixed", () -> new IdentityTest().beginAnewWithoutOne(),
+            "two groups of one name are not mixed",
+                    () -> new IdentityTest().logOfAnotherGroupOfTheSameNameIsNotMixedWithIt(),
             "a node without its log elects no candidate that lacks entries it acknowledged",
-                    () -> new IdentityTest().loseWhatWasAcknowledged(),
-            "a node without its log waits for all that may count on its vote", () -> new IdentityTest().waitForAll()));
+                    () -> new IdentityTest().nodeThatLostItsLogElectsNoCandidateThatLacksAcknowledgedEntries(),
+            "a node without its log waits for all other voters",
+                    () -> new IdentityTest().nodeThatLostItsLogWaitsForAllOtherVoters(),
+            "nodes without logs do not account for each other",
+                    () -> new IdentityTest().majorityWithoutLogsWaitsWhileAnotherNodeHasALog()));
 
     private ServiceScenarios() {}
 

@@ -198,6 +198,11 @@ public final class CoreMutants {
                     "replica.mayBeVoter(id)",
                     "replica.membership().isVoter(id)"),
             new Mutant(
+                    "unapplied entries make a snapshot due",
+                    "core/ReplicaLogState",
+                    "if (appliedBytes - wantedForBytes > snapshotDueBytes",
+                    "if (log.bytes() - coveredBytes - wantedForBytes > snapshotDueBytes"),
+            new Mutant(
                     "a lost snapshot chunk is not resent",
                     "core/SnapshotTransfer",
                     "inFlight.getFirst().id <= id",

@@ -289,7 +289,12 @@ final class SimulatedNode {
             }
             case Notice.LeadershipChanged(var role, var term, var leader)
             when role == RoleName.LEADER -> cluster.elected(this);
-            case Notice.SnapshotWanted wanted -> later(cluster.random().nextLong(50 * Plan.MILLI), this::takeSnapshot);
+            case Notice.SnapshotWanted(var appliedBytes) -> {
+                require(
+                        appliedBytes > cluster.plan().settings(priority).compaction().snapshotAfterBytes(),
+                        id + " asks for a snapshot after applying only " + appliedBytes + " bytes");
+                later(cluster.random().nextLong(50 * Plan.MILLI), this::takeSnapshot);
+            }
             default -> {}
         }
     }

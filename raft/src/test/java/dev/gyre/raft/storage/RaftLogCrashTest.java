@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Test;
 class RaftLogCrashTest {
     private static final Seeds SEEDS = Seeds.of(15, 1_000);
 
-    private static int run(long seed) {
+    /** Runs a seed, and returns how much the log reported as durable. */
+    static int runSeed(long seed) {
         var model = new LogModel();
         Simulation.<LogNode.Msg, Runnable>of(LogNode.Msg.class, node -> LogNode.alone(node, model))
                 .nodes(1)
@@ -31,7 +32,7 @@ class RaftLogCrashTest {
     @Test
     void logRecoversEverythingUpToTheLastReportedSync() {
         var durable = new AtomicLong();
-        SEEDS.forEach(seed -> durable.addAndGet(run(seed)));
+        SEEDS.forEach(seed -> durable.addAndGet(runSeed(seed)));
         if (SEEDS.count() >= 300) {
             assertThat(durable.get()).isGreaterThan(SEEDS.count() * 100L);
         }
