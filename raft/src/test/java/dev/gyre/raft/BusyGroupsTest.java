@@ -9,6 +9,7 @@ import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.HostMessage.HostPropose;
 import dev.gyre.raft.wire.RaftWire;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
@@ -69,6 +70,7 @@ class BusyGroupsTest {
         assertThat(sentWith(60, 1, BusyGroupsTest::appends)).isLessThan(ENTRIES / 4.0);
     }
 
+    @Slow
     @Test
     void manyBusyGroupsLeaveTheCommitIndexToTheirAppends() {
         assertThat(sentWith(300, 13, BusyGroupsTest::commitNotices))

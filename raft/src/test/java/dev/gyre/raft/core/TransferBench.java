@@ -113,6 +113,7 @@ final class TransferBench {
     /** Exchanges messages until none is in flight. No time passes, so the leader sends no probe. */
     void exchangeAll() {
         while (!inFlight.isEmpty()) {
+            Oracle.require(sent.size() < 100 * CHUNKS, "the transfer does not end");
             exchange(1);
         }
     }

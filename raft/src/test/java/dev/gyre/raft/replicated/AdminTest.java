@@ -315,9 +315,10 @@ class AdminTest {
 
     @Test
     void snapshotsAndBackupsThatOverlapWithWritesAreConsistentUnderFaults() {
+        var seeds = Seeds.of(1, 50);
         var backups = new AtomicInteger();
         // The simulator compares each restored snapshot with the state at its index, and loses some background work.
-        calm().faults(FaultKind.USUAL).chaos(Duration.ofSeconds(3)).sweep(1, 5, run -> {
+        calm().faults(FaultKind.USUAL).chaos(Duration.ofSeconds(3)).sweep(seeds.first(), seeds.count(), run -> {
             var client = run.client();
             var admin = run.client(Admin.class);
             var written = new AtomicInteger();
@@ -341,7 +342,9 @@ class AdminTest {
                 });
             });
         });
-        assertThat(backups).hasValueGreaterThan(10);
+        if (seeds.count() >= 5) {
+            assertThat(backups).hasValueGreaterThan(2 * seeds.count());
+        }
     }
 
     @Test

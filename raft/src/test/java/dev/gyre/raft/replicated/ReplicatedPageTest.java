@@ -7,6 +7,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -41,9 +42,10 @@ class ReplicatedPageTest {
 
     @Test
     void eachAcknowledgedAdditionCountsOnceUnderAllUsualFaults() {
+        var seeds = Seeds.of(2, 50);
         Simulation.of(Msg.class, ReplicatedPageTest::replica)
                 .faults(FaultKind.USUAL)
-                .sweep(1, 10, run -> {
+                .sweep(seeds.first(), seeds.count(), run -> {
                     var client = run.client();
                     var acknowledged = new AtomicLong();
                     var attempted = new AtomicLong();

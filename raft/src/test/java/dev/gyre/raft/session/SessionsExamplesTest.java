@@ -30,6 +30,7 @@ import dev.gyre.raft.session.SessionOutcome.Expired;
 import dev.gyre.raft.session.SessionOutcome.Forgotten;
 import dev.gyre.raft.session.SessionOutcome.Full;
 import dev.gyre.raft.session.SessionOutcome.Repeated;
+import dev.gyre.testsupport.Seeds;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -188,7 +189,8 @@ class SessionsExamplesTest {
 
     @Test
     void retriedRequestsAreAppliedOnceUnderFaults() {
-        counters().faults(FaultKind.USUAL).sweep(1, 5, run -> {
+        var seeds = Seeds.of(1, 50);
+        counters().faults(FaultKind.USUAL).sweep(seeds.first(), seeds.count(), run -> {
             var replies = new ArrayList<Msg>();
             retry(run, new Msg.Register(), reply -> addOnes(run, ((Msg.Registered) reply).session(), 50, replies));
             run.check(() -> assertThat(replies)
