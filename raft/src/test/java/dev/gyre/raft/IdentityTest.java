@@ -103,6 +103,10 @@ class IdentityTest {
 
     @Test
     void logOfAnotherGroupOfTheSameNameIsNotMixedWithIt() {
+        foundAgainWithoutOneNode();
+    }
+
+    void foundAgainWithoutOneNode() {
         run(run -> {
             propose(run, 1, "n0", 3);
             at(run, 3, () -> {
@@ -123,6 +127,10 @@ class IdentityTest {
 
     @Test
     void majorityWithoutLogsWaitsWhileAnotherNodeHasALog() {
+        loseTheLogsOfAMajority();
+    }
+
+    void loseTheLogsOfAMajority() {
         run(run -> {
             propose(run, 1, "n0", 3);
             at(run, 3, () -> {
@@ -138,6 +146,10 @@ class IdentityTest {
     /** n1 has missed the last entry. n2 acknowledged it, but has since lost its log. */
     @Test
     void nodeThatLostItsLogElectsNoCandidateThatLacksAcknowledgedEntries() {
+        loseAnAcknowledgedEntry();
+    }
+
+    void loseAnAcknowledgedEntry() {
         List<Boolean> led = new ArrayList<>();
         run(run -> {
             propose(run, 1, "n0", 2);
@@ -181,6 +193,10 @@ class IdentityTest {
     /** n4 may have obtained the vote of n3 in a term that no other node knows, and may still count it. */
     @Test
     void nodeThatLostItsLogWaitsForAllOtherVoters() {
+        loseALogWhileAVoterIsDown();
+    }
+
+    void loseALogWhileAVoterIsDown() {
         List<String> waits = new ArrayList<>();
         run(5, run -> {
             propose(run, 1, "n0", 3);

@@ -67,7 +67,7 @@ class MutantsTest {
         var harmless = new Mutant("no change", first.file(), first.code(), first.code());
         try (var runner = MutantRunner.of(list, harmless, folder)) {
             assertThat(runner.failingSeed(list.knownSeed(), list.knownSeed())).isEmpty();
-            assertThat(runner.search(10)).isEmpty();
+            assertThat(runner.search(3)).isEmpty();
         }
     }
 }

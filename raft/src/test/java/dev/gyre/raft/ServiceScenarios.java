@@ -40,13 +40,13 @@ final class ServiceScenarios {
             "a follower learns that it forwarded to a crashed leader", ServiceScenarios::leaderCrashed,
             "a restored state is delivered before later entries", ServiceScenarios::restoredBeforeEntries,
             "two groups of one name are not mixed",
-                    () -> new IdentityTest().logOfAnotherGroupOfTheSameNameIsNotMixedWithIt(),
+                    () -> new IdentityTest().foundAgainWithoutOneNode(),
             "a node without its log elects no candidate that lacks entries it acknowledged",
-                    () -> new IdentityTest().nodeThatLostItsLogElectsNoCandidateThatLacksAcknowledgedEntries(),
+                    () -> new IdentityTest().loseAnAcknowledgedEntry(),
             "a node without its log waits for all other voters",
-                    () -> new IdentityTest().nodeThatLostItsLogWaitsForAllOtherVoters(),
+                    () -> new IdentityTest().loseALogWhileAVoterIsDown(),
             "nodes without logs do not account for each other",
-                    () -> new IdentityTest().majorityWithoutLogsWaitsWhileAnotherNodeHasALog()));
+                    () -> new IdentityTest().loseTheLogsOfAMajority()));
 
     private ServiceScenarios() {}
 
