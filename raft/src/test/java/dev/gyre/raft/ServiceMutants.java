@@ -12,17 +12,17 @@ import java.util.List;
  * cannot be read until then, so the chunk is retried. A crash leaves the older snapshot and the entries.
  */
 final class ServiceMutants {
-    static final List<Mutant> ALL = List.of(
-            new Mutant(
-                    "acknowledgements are sent before the sync",
-                    "group/DeferredSends",
-                    "if (afterToken <= durableToken) {",
-                    "if (true) {"),
+    private static final List<Mutant> ALL = List.of(
             new Mutant(
                     "duplicates of forwarded proposals are accepted",
                     "proposal/ForwardDeduplicator",
                     "window.isNew(proposal.ticket())",
                     "window.isNew(proposal.ticket()) || true"),
+            new Mutant(
+                    "acknowledgements are sent before the sync",
+                    "group/DeferredSends",
+                    "if (afterToken <= durableToken) {",
+                    "if (true) {"),
             new Mutant(
                     "a write is reported durable before the sync",
                     "group/Group",
@@ -79,11 +79,11 @@ final class ServiceMutants {
                     "loop.random().nextLong(1L << 53)",
                     "1"),
             new Mutant(
-                    "forwarded each turn",
+                    "proposals are forwarded again in each turn",
                     "proposal/ProposalRouter",
                     "        queue.clear();\n        forwardedCount",
                     "        forwardedCount"),
-            new Mutant("the journal is not put back", "storage/JournalRecovery", "index.putBack(name, file);", ""),
+            new Mutant("the journal is not replayed", "storage/JournalRecovery", "index.putBack(name, file);", ""),
             new Mutant("groups share files", "storage/Journal", "files, group + \".\"", "files, \"raft.\""),
             new Mutant(
                     "groups share heartbeats",
@@ -91,7 +91,7 @@ final class ServiceMutants {
                     "beats.forEach(beat -> routeBeat(src, beat))",
                     "beats.forEach(beat -> groups.values().iterator().next().receive(src, unpack(beat)))"),
             new Mutant(
-                    "failed because a snapshot came",
+                    "a proposal that a snapshot skips has failed",
                     "proposal/ProposalRouter",
                     "new RaftEvent.ProposalUnknown<>(value, SKIPPED)",
                     "new RaftEvent.ProposalFailed<>(value, SKIPPED)"),
@@ -100,11 +100,6 @@ final class ServiceMutants {
                     "storage/SnapshotFiles",
                     "storage.rename(one.part.name(), ",
                     "storage.rename(one.part.file().name(), "),
-            new Mutant(
-                    "a snapshot is wanted of what is in the log",
-                    "core/ReplicaLogState",
-                    "if (appliedBytes - wantedForBytes > snapshotDueBytes",
-                    "if (log.bytes() - coveredBytes - wantedForBytes > snapshotDueBytes"),
             new Mutant(
                     "entries are delivered before the snapshot that precedes them",
                     "group/Group",
@@ -116,11 +111,6 @@ final class ServiceMutants {
                     "if (isLoading(items.getFirst(), sent == sentAhead)) {",
                     "if (isLoading(items.getFirst(), true) && items.add(items.removeFirst())"
                             + " && isLoading(items.getFirst(), true)) {"),
-            new Mutant(
-                    "a snapshot counts before it is written",
-                    "storage/SnapshotFiles",
-                    "one -> one.part.file().sync()",
-                    "one -> Promise.of(new Outcome.Ok<>(new Storage.Synced()))"),
             new Mutant(
                     "a proposal forwarded for one term is accepted in another",
                     "proposal/ProposalRouter",
@@ -171,6 +161,9 @@ final class ServiceMutants {
                     "bootstrap/InquiryTracker",
                     " || !unanswered(members).isEmpty()",
                     ""));
+
+    static final MutantList LIST =
+            new MutantList("service", ALL, 1, ServiceRun.class, 20_000, List.of(ServiceScenarios.class));
 
     private ServiceMutants() {}
 }

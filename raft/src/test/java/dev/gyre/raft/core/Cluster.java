@@ -15,9 +15,12 @@ import java.util.stream.LongStream;
 final class Cluster {
     private record Due(long time, long sequence, Runnable action) {}
 
-    private static final int TRACED = Integer.getInteger("raft.traced", 400);
+    private static final int TRACED = 400;
     private static final int SPARE_NODES = 2;
     private static final int MAX_EVENTS = 500_000;
+
+    /** Every fifth seed concentrates on damaged logs and snapshot transfers, which the other plans seldom reach. */
+    private static final int REPAIR_EVERY = 5;
 
     private final RandomGenerator random;
     private final Plan plan;
@@ -36,7 +39,7 @@ final class Cluster {
 
     Cluster(long seed, boolean isTraced) {
         this.random = new SplittableRandom(seed);
-        this.plan = Plan.draw(random);
+        this.plan = seed % REPAIR_EVERY == 0 ? Plan.drawRepair(random) : Plan.draw(random);
         this.isTraced = isTraced;
         List<String> voters = new ArrayList<>();
         for (int i = 1; i <= plan.nodes(); i++) {
@@ -97,27 +100,27 @@ final class Cluster {
         return random.nextLong((hangs ? 500 : plan.maxDiskMillis()) * Plan.MILLI);
     }
 
-    void send(Message<Long> message) {
+    void send(Message<Long> message, long chunkId) {
         if (!isCalm && random.nextDouble() < plan.loss()) {
             return;
         }
-        deliverLater(message);
+        deliverLater(message, chunkId);
         if (!isCalm && random.nextDouble() < plan.duplication()) {
-            deliverLater(message);
+            deliverLater(message, chunkId);
         }
     }
 
-    private void deliverLater(Message<Long> message) {
+    private void deliverLater(Message<Long> message, long chunkId) {
         long delay = random.nextLong((isCalm ? 5 : plan.maxDelayMillis()) * Plan.MILLI);
         schedule(delay, () -> {
             var node = nodes.get(message.to());
             if (node != null && node.isUp() && !cut.contains(message.from() + ">" + message.to())) {
-                node.step(new Input.Received<>(message));
+                node.step(new Input.Received<>(message), chunkId);
             }
         });
     }
 
-    // ---- what happens
+    // ---- faults and requests
 
     /** Injects faults and requests for the duration of the plan. */
     void chaos() {

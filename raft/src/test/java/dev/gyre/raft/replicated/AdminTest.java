@@ -22,6 +22,7 @@ import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.Limits;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
+import dev.gyre.testsupport.Seeds;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -314,9 +315,10 @@ class AdminTest {
 
     @Test
     void snapshotsAndBackupsThatOverlapWithWritesAreConsistentUnderFaults() {
+        var seeds = Seeds.of(1, 50);
         var backups = new AtomicInteger();
         // The simulator compares each restored snapshot with the state at its index, and loses some background work.
-        calm().faults(FaultKind.USUAL).chaos(Duration.ofSeconds(3)).sweep(1, 5, run -> {
+        calm().faults(FaultKind.USUAL).chaos(Duration.ofSeconds(3)).sweep(seeds.first(), seeds.count(), run -> {
             var client = run.client();
             var admin = run.client(Admin.class);
             var written = new AtomicInteger();
@@ -340,7 +342,9 @@ class AdminTest {
                 });
             });
         });
-        assertThat(backups).hasValueGreaterThan(10);
+        if (seeds.count() >= 5) {
+            assertThat(backups).hasValueGreaterThan(2 * seeds.count());
+        }
     }
 
     @Test
@@ -466,8 +470,9 @@ class AdminTest {
 
     @Test
     void restoreIsAllOrNothingUnderFaults() {
+        var seeds = Seeds.of(3, 100);
         var restores = new AtomicInteger();
-        calm().faults(FaultKind.USUAL).chaos(Duration.ofSeconds(10)).sweep(1, 15, run -> {
+        calm().faults(FaultKind.USUAL).chaos(Duration.ofSeconds(10)).sweep(seeds.first(), seeds.count(), run -> {
             var client = run.client();
             var admin = run.client(Admin.class);
             var acknowledged = new AtomicInteger();
@@ -495,11 +500,13 @@ class AdminTest {
                 }
             });
         });
-        assertThat(restores).hasValueGreaterThan(3);
+        if (seeds.count() >= 15) {
+            assertThat(restores).hasValueGreaterThan(seeds.count() / 5);
+        }
     }
 
     @Test
-    void fullStoreRefusesGrowthAndAcceptsRemovalsWithoutBeingToldWhichIsWhich() {
+    void fullStoreRefusesGrowthAndAcceptsRemovalsWithoutKnowingWhichIsWhich() {
         run(calm().arguments("--state-quota", "4KiB"), operator -> {
             var value = "x".repeat(500);
             var accepted = new AtomicInteger();

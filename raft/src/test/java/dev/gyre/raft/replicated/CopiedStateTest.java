@@ -8,6 +8,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,14 +42,14 @@ class CopiedStateTest {
     }
 
     /** The simulator compares each restored state with the state that the replicas had at its index. */
-    private static void simulate(boolean sharesItsList) {
+    private static void simulate(boolean sharesItsList, long firstSeed, int seeds) {
         Simulation.of(
                         Msg.class,
                         (NodeContext<Msg, RaftEvent<Command<Msg>>> node) -> new ReplicatedNode<>(
                                 node, Msg.class, Numbers.class, new Numbers(new ArrayList<>(), sharesItsList)))
                 .faults(FaultKind.USUAL)
                 .earlySnapshots(true)
-                .sweep(1, 5, run -> {
+                .sweep(firstSeed, seeds, run -> {
                     var client = run.client();
                     run.every(Duration.ofMillis(20), () -> {
                         var unused = client.call(run.anyNode(), new Msg.Add(run.nowNanos()), Duration.ofSeconds(2));
@@ -57,10 +58,14 @@ class CopiedStateTest {
     }
 
     @Test
-    void simulatorAcceptsAnIndependentCopyAndReportsASharedOne() {
-        simulate(false);
+    void simulatorAcceptsAnIndependentCopy() {
+        var seeds = Seeds.of(1, 20);
+        simulate(false, seeds.first(), seeds.count());
+    }
 
-        assertThatThrownBy(() -> simulate(true)).hasMessageContaining("state.all is of size");
+    @Test
+    void simulatorReportsASharedCopy() {
+        assertThatThrownBy(() -> simulate(true, 1, 5)).hasMessageContaining("state.all is of size");
     }
 
     @Test
