@@ -27,9 +27,6 @@ class SurfaceTest {
     /** Supported only because it encloses its settings. Its methods are internal, like the interface that it implements. */
     private static final String SETTINGS_HOLDER = "dev.gyre.stream.snapshot.ReplicatedSnapshots";
 
-    /** The package whose internal types have no markers of their own, and so appear in the Javadoc. */
-    private static final String MARKED_AS_A_WHOLE = "dev.gyre.raft.core";
-
     private static final Pattern MARKER = Pattern.compile("^ *@(dev\\.gyre\\.core\\.)?Internal\\b", Pattern.MULTILINE);
     private static final Pattern HIDDEN = Pattern.compile("\\* @hidden\\b");
     private static final Pattern HIDDEN_MARKER =
@@ -164,7 +161,6 @@ class SurfaceTest {
     void typesAreMarkedOneByOneSoThatTheJavadocHidesThem() {
         assertThat(surface.exported().stream()
                         .filter(type -> surface.isMarked(type) && !type.isAnnotatedWith(Internal.class))
-                        .filter(type -> !type.getPackageName().equals(MARKED_AS_A_WHOLE))
                         .map(JavaClass::getName))
                 .as("types that only their package marks: add @Internal and @hidden")
                 .isEmpty();

@@ -1,5 +1,7 @@
 package dev.gyre.raft.core;
 
+import dev.gyre.core.Internal;
+
 /**
  * Internal: a request that the host read part of a snapshot and send it to a follower. The host may take its time, or
  * ignore the request if it cannot read the bytes: the core asks again.
@@ -10,7 +12,9 @@ package dev.gyre.raft.core;
  * @param snapshot the snapshot to read from
  * @param offset the position of the first byte
  * @param lengthBytes the exact number of bytes to read; 0 for a probe
+ * @hidden
  */
+@Internal
 public record ChunkToSend(String from, String to, long term, Snapshot snapshot, long offset, int lengthBytes) {
     /**
      * Returns the message that carries the bytes that the host has read.

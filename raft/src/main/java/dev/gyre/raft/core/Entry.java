@@ -1,11 +1,15 @@
 package dev.gyre.raft.core;
 
+import dev.gyre.core.Internal;
+
 /**
  * Internal: an entry of the Raft log. The log, writes, messages and the state machine all share the same object, so its
  * value must not change.
  *
  * @param <E> the type of the application's values, which the core does not interpret
+ * @hidden
  */
+@Internal
 public sealed interface Entry<E> {
     /** The bytes that an entry counts in addition to its value, so that limits in bytes also bound empty entries. */
     int OVERHEAD_BYTES = 32;
@@ -28,7 +32,9 @@ public sealed interface Entry<E> {
      * @param term the term in which it was created
      * @param value the proposed value
      * @param sizeBytes the size of the value, as the host measures it
+     * @hidden
      */
+    @Internal
     record Data<E>(long index, long term, E value, int sizeBytes) implements Entry<E> {
         @Override
         public long countedBytes() {
@@ -41,7 +47,9 @@ public sealed interface Entry<E> {
      *
      * @param index the index in the log
      * @param term the term in which it was created
+     * @hidden
      */
+    @Internal
     record NoOp<E>(long index, long term) implements Entry<E> {}
 
     /**
@@ -51,6 +59,8 @@ public sealed interface Entry<E> {
      * @param index the index in the log
      * @param term the term in which it was created
      * @param membership the members from this entry on
+     * @hidden
      */
+    @Internal
     record Configuration<E>(long index, long term, Membership membership) implements Entry<E> {}
 }

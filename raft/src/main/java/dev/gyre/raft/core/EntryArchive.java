@@ -1,5 +1,6 @@
 package dev.gyre.raft.core;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,14 +11,18 @@ import java.util.Optional;
  * <p>An archive need not be durable, and may lose its content at any time. The member then gets a newer snapshot.
  *
  * @param <E> the type of the replicated values
+ * @hidden
  */
+@Internal
 public interface EntryArchive<E> {
     /**
      * Consecutive entries that fit into one append.
      *
      * @param previous the position before the first entry
      * @param entries the entries; not empty
+     * @hidden
      */
+    @Internal
     record Block<E>(Position previous, List<Entry<E>> entries) {
         long lastIndex() {
             return entries.getLast().index();

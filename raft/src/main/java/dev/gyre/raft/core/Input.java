@@ -1,31 +1,41 @@
 package dev.gyre.raft.core;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 
 /**
  * Internal: an event that the host passes to {@link RaftCore#step}.
  *
  * @param <E> the type of the replicated values
+ * @hidden
  */
+@Internal
 public sealed interface Input<E> {
     /**
      * A message has arrived from another node.
      *
      * @param message the message, which is ignored if it is addressed to another node
+     * @hidden
      */
+    @Internal
     record Received<E>(Message<E> message) implements Input<E> {}
 
     /**
      * Time has passed. The host must send this once {@link RaftCore#nextDeadlineNanos} is reached; an earlier tick has
      * no effect.
+     *
+     * @hidden
      */
+    @Internal
     record Tick<E>() implements Input<E> {}
 
     /**
      * A request to append values to the log, either all or none. The output has an {@link Answer}.
      *
      * @param values the values in order; not empty
+     * @hidden
      */
+    @Internal
     record Propose<E>(List<E> values) implements Input<E> {}
 
     /**
@@ -33,14 +43,18 @@ public sealed interface Input<E> {
      * one.
      *
      * @param ticket identifies the read to the host, which may let many reads share one ticket
+     * @hidden
      */
+    @Internal
     record Read<E>(long ticket) implements Input<E> {}
 
     /**
      * Writes have become durable.
      *
      * @param token the {@link Write#token} of the latest write that is durable together with all before it
+     * @hidden
      */
+    @Internal
     record Persisted<E>(long token) implements Input<E> {}
 
     /**
@@ -48,7 +62,9 @@ public sealed interface Input<E> {
      * then times out, a {@link Notice.TransferAborted} follows.
      *
      * @param target the id of the voter that is to lead
+     * @hidden
      */
+    @Internal
     record TransferLeadership<E>(String target) implements Input<E> {}
 
     /**
@@ -56,7 +72,9 @@ public sealed interface Input<E> {
      * {@link Notice} later reports that it is complete or aborted.
      *
      * @param target the new membership, which must have a voter and must not be joint
+     * @hidden
      */
+    @Internal
     record ChangeMembership<E>(Membership target) implements Input<E> {}
 
     /**
@@ -65,12 +83,17 @@ public sealed interface Input<E> {
      * snapshot that does not {@linkplain Snapshot#supersedes supersede} the latest one is ignored.
      *
      * @param snapshot the result of {@link RaftCore#snapshotAt}, completed by {@link Snapshot#withContent}
+     * @hidden
      */
+    @Internal
     record SnapshotTaken<E>(Snapshot snapshot) implements Input<E> {}
 
     /**
      * A write is taking longer than the host tolerates. A leader hands its leadership over, and the node does not
      * campaign until a write completes. It has no effect if no write is in flight.
+     *
+     * @hidden
      */
+    @Internal
     record StorageStalled<E>() implements Input<E> {}
 }

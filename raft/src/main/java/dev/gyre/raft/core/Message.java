@@ -1,5 +1,6 @@
 package dev.gyre.raft.core;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 
 /**
@@ -7,7 +8,9 @@ import java.util.List;
  * each reply is a one-way message, which may be lost, duplicated, delayed or reordered.
  *
  * @param <E> the type of the replicated values
+ * @hidden
  */
+@Internal
 public sealed interface Message<E> {
     /** Returns the id of the sender. */
     String from();
@@ -25,7 +28,9 @@ public sealed interface Message<E> {
      * @param to the id of the receiver
      * @param term the term in which the sender would campaign, which is its current term plus one
      * @param last the end of the sender's log
+     * @hidden
      */
+    @Internal
     record RequestPreVote<E>(String from, String to, long term, Position last) implements Message<E> {}
 
     /**
@@ -35,7 +40,9 @@ public sealed interface Message<E> {
      * @param to the id of the receiver
      * @param term the term of the request if it is granted, and otherwise the sender's current term
      * @param granted whether the sender would vote for the receiver
+     * @hidden
      */
+    @Internal
     record PreVoteReply<E>(String from, String to, long term, boolean granted) implements Message<E> {}
 
     /**
@@ -47,7 +54,9 @@ public sealed interface Message<E> {
      * @param last the end of the candidate's log
      * @param isTransfer whether the leader requested this election, so that the receiver may vote although it has
      *     recently heard from that leader (thesis §4.2.3)
+     * @hidden
      */
+    @Internal
     record RequestVote<E>(String from, String to, long term, Position last, boolean isTransfer) implements Message<E> {}
 
     /**
@@ -57,7 +66,9 @@ public sealed interface Message<E> {
      * @param to the id of the receiver
      * @param term the sender's current term
      * @param granted whether the sender has durably voted for the receiver
+     * @hidden
      */
+    @Internal
     record VoteReply<E>(String from, String to, long term, boolean granted) implements Message<E> {}
 
     /**
@@ -69,7 +80,9 @@ public sealed interface Message<E> {
      * @param previous the position before the entries, which the receiver's log must contain
      * @param commitIndex the leader's commit index
      * @param entries consecutive entries, or none in a probe
+     * @hidden
      */
+    @Internal
     record AppendEntries<E>(
             String from, String to, long term, Position previous, long commitIndex, List<Entry<E>> entries)
             implements Message<E> {
@@ -105,7 +118,9 @@ public sealed interface Message<E> {
      * @param term the sender's current term
      * @param matchIndex the index up to which the sender's log is durable and known to match the leader's. The sender's
      *     log may be longer
+     * @hidden
      */
+    @Internal
     record AppendAck<E>(String from, String to, long term, long matchIndex) implements Message<E> {}
 
     /**
@@ -117,7 +132,9 @@ public sealed interface Message<E> {
      * @param previousIndex the index of that position, or {@link #LOST}
      * @param hint the sender's last position that may match the leader's log. It lets the leader skip whole terms
      *     instead of single entries (thesis §3.5)
+     * @hidden
      */
+    @Internal
     record AppendReject<E>(String from, String to, long term, long previousIndex, Position hint) implements Message<E> {
         /**
          * The value of {@code previousIndex} which reports that the sender's storage has lost the entries after
@@ -136,7 +153,9 @@ public sealed interface Message<E> {
      * @param term the sender's current term
      * @param commitIndex the leader's commit index, capped at the receiver's match index
      * @param round the number to return in a {@link HeartbeatAck} (thesis §6.4), or 0 if no reply is wanted
+     * @hidden
      */
+    @Internal
     record Heartbeat<E>(String from, String to, long term, long commitIndex, long round) implements Message<E> {}
 
     /**
@@ -147,7 +166,9 @@ public sealed interface Message<E> {
      * @param to the id of the receiver
      * @param term the sender's current term
      * @param round the number of the heartbeat, or 0 in a reply to a stale leader
+     * @hidden
      */
+    @Internal
     record HeartbeatAck<E>(String from, String to, long term, long round) implements Message<E> {}
 
     /**
@@ -157,7 +178,9 @@ public sealed interface Message<E> {
      * @param to the id of the receiver
      * @param term the sender's current term
      * @param chunk the part, with the description of the whole snapshot
+     * @hidden
      */
+    @Internal
     record InstallSnapshot<E>(String from, String to, long term, SnapshotChunk chunk) implements Message<E> {}
 
     /**
@@ -168,7 +191,9 @@ public sealed interface Message<E> {
      * @param term the sender's current term
      * @param last the last entry that the snapshot covers
      * @param nextOffset the number of bytes that the sender has, and so the offset that it expects next
+     * @hidden
      */
+    @Internal
     record InstallSnapshotAck<E>(String from, String to, long term, Position last, long nextOffset)
             implements Message<E> {}
 
@@ -178,7 +203,9 @@ public sealed interface Message<E> {
      * @param from the id of the sender
      * @param to the id of the receiver
      * @param term the sender's current term
+     * @hidden
      */
+    @Internal
     record TimeoutNow<E>(String from, String to, long term) implements Message<E> {}
 
     /**
@@ -188,7 +215,9 @@ public sealed interface Message<E> {
      * @param to the id of the receiver
      * @param term the sender's current term
      * @param id identifies the request in the reply
+     * @hidden
      */
+    @Internal
     record RequestReadIndex<E>(String from, String to, long term, long id) implements Message<E> {}
 
     /**
@@ -199,6 +228,8 @@ public sealed interface Message<E> {
      * @param term the sender's current term
      * @param id the id of the request
      * @param readIndex the index that the follower must have applied before it serves the reads
+     * @hidden
      */
+    @Internal
     record ReadIndexReply<E>(String from, String to, long term, long id, long readIndex) implements Message<E> {}
 }

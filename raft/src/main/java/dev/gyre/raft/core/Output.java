@@ -1,5 +1,6 @@
 package dev.gyre.raft.core;
 
+import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,9 @@ import org.jspecify.annotations.Nullable;
  * afterwards.
  *
  * @param <E> the type of the replicated values
+ * @hidden
  */
+@Internal
 public final class Output<E> {
     private List<Message<E>> send = List.of();
     private List<ChunkToSend> chunks = List.of();

@@ -1,5 +1,6 @@
 package dev.gyre.raft.core;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 
 /**
@@ -10,7 +11,9 @@ import java.util.List;
  * @param snapshot the latest snapshot, or {@link Snapshot#initial} if there is none
  * @param entries the consecutive entries after the snapshot
  * @param <E> the type of the replicated values
+ * @hidden
  */
+@Internal
 public record PersistedState<E>(HardState hardState, Snapshot snapshot, List<Entry<E>> entries) {
     /**
      * Validates the state, and copies the entries.

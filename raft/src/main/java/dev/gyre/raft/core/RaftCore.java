@@ -1,5 +1,6 @@
 package dev.gyre.raft.core;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.ToIntFunction;
@@ -23,7 +24,9 @@ import java.util.random.RandomGenerator;
  * <p>The same inputs, times and random generator produce the same outputs. This class is not thread-safe.
  *
  * @param <E> the type of the replicated values, which must not change once they are proposed
+ * @hidden
  */
+@Internal
 public final class RaftCore<E> {
     /**
      * The chunk id of a message that has none. Real ids are positive.

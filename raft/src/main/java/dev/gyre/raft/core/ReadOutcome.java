@@ -1,6 +1,13 @@
 package dev.gyre.raft.core;
 
-/** Internal: the result of an {@link Input.Read}. */
+import dev.gyre.core.Internal;
+
+/**
+ * Internal: the result of an {@link Input.Read}.
+ *
+ * @hidden
+ */
+@Internal
 public sealed interface ReadOutcome {
     /** Returns the ticket of the {@link Input.Read}. */
     long ticket();
@@ -10,7 +17,9 @@ public sealed interface ReadOutcome {
      *
      * @param ticket the ticket of the read
      * @param index the index that the state must have applied
+     * @hidden
      */
+    @Internal
     record Ready(long ticket, long index) implements ReadOutcome {}
 
     /**
@@ -18,6 +27,8 @@ public sealed interface ReadOutcome {
      *
      * @param ticket the ticket of the read
      * @param reason an explanation for the client
+     * @hidden
      */
+    @Internal
     record Failed(long ticket, String reason) implements ReadOutcome {}
 }

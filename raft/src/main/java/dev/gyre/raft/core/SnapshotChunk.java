@@ -1,5 +1,6 @@
 package dev.gyre.raft.core;
 
+import dev.gyre.core.Internal;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
@@ -10,9 +11,11 @@ import java.util.zip.CRC32C;
  * @param offset the position of {@code bytes} in the content
  * @param bytes the part, which is not copied and must not be changed
  * @param crc32c the CRC-32C of {@code bytes}
+ * @hidden
  */
 // The array is never changed, and equals() compares its content.
 @SuppressWarnings("ArrayRecordComponent")
+@Internal
 public record SnapshotChunk(Snapshot snapshot, long offset, byte[] bytes, int crc32c) {
     /**
      * Validates the chunk.

@@ -1,12 +1,15 @@
 package dev.gyre.raft.core;
 
+import dev.gyre.core.Internal;
 import java.nio.ByteBuffer;
 
 /**
  * Internal: converts the values of a log to bytes and back, so that the core can keep applied entries in compact form.
  *
  * @param <E> the type of the replicated values
+ * @hidden
  */
+@Internal
 public interface ValuePacker<E> {
     /** Returns the number of bytes that {@link #write} writes. */
     int sizeBytes(E value);

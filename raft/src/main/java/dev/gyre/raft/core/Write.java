@@ -1,5 +1,6 @@
 package dev.gyre.raft.core;
 
+import dev.gyre.core.Internal;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,7 +16,9 @@ import java.util.Optional;
  * @param truncateFrom the index of the first entry to remove, or 0 to remove none
  * @param entries the entries to append
  * @param <E> the type of the replicated values
+ * @hidden
  */
+@Internal
 public record Write<E>(
         long token,
         Optional<HardState> hardState,

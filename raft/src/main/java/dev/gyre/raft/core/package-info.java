@@ -23,9 +23,7 @@
  *
  * <p>The package is deterministic: it uses no I/O, threads, clocks or unseeded random numbers.
  */
-@Internal
 @NullMarked
 package dev.gyre.raft.core;
 
-import dev.gyre.core.Internal;
 import org.jspecify.annotations.NullMarked;
