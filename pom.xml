@@ -46,6 +46,7 @@
     <module>connectors/orders</module>
     <module>connectors/kubernetes</module>
     <module>examples</module>
+    <module>compatibility</module>
     <module>maelstrom-bin</module>
   </modules>
 

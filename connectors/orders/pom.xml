@@ -79,25 +79,6 @@
       <artifactId>flink-streaming-java</artifactId>
     </dependency>
     <dependency>
-      <!-- ConnectorApiTest compiles the released Flink connector. -->
-      <groupId>org.apache.flink</groupId>
-      <artifactId>flink-state-processor-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.github.siom79.japicmp</groupId>
-      <artifactId>japicmp</artifactId>
-      <version>${japicmp.version}</version>
-      <scope>test</scope>
-      <exclusions>
-        <!-- Writes reports as XML. -->
-        <exclusion>
-          <groupId>org.glassfish.jaxb</groupId>
-          <artifactId>jaxb-runtime</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
       <groupId>dev.gyre</groupId>
       <artifactId>gyre-test-support</artifactId>
     </dependency>
@@ -105,30 +86,6 @@
 
   <build>
     <plugins>
-      <!-- The connectors are compared with releases by the same code as the other modules. It is shared as source,
-           because a dependency on a test jar cannot be resolved in the builds that skip tests. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compileSourceRoots>
-                <root>${project.basedir}/src/test/java</root>
-                <root>${project.basedir}/../../examples/src/test/java</root>
-              </compileSourceRoots>
-              <testIncludes>
-                <include>dev/gyre/orders/**/*.java</include>
-                <include>**/released/ApiComparison.java</include>
-                <include>**/released/Archive.java</include>
-                <include>**/released/Baseline.java</include>
-                <include>**/released/package-info.java</include>
-              </testIncludes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The class path of the script. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

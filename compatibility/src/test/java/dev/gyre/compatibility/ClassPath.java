@@ -1,0 +1,58 @@
+package dev.gyre.compatibility;
+
+import java.io.File;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Class paths that combine one version of Gyre with the current third-party libraries. */
+final class ClassPath {
+    /** The large libraries of the connectors. A node does not use them, but would index their jars at every start. */
+    private static final Pattern CONNECTOR_LIBRARY =
+            Pattern.compile("/(org/apache|org/scala-lang|org/rocksdb|software/amazon|net/bytebuddy)/");
+
+    private ClassPath() {}
+
+    /** Returns the jar or the folder from which a class was loaded. */
+    static Path locationOf(Class<?> type) {
+        try {
+            return Path.of(
+                    type.getProtectionDomain().getCodeSource().getLocation().toURI());
+        } catch (URISyntaxException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Returns {@code gyre} followed by all third-party libraries. */
+    static List<Path> withLibraries(Collection<Path> gyre) {
+        var libraries = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(entry -> Path.of(entry).toAbsolutePath())
+                .filter(entry -> Files.isRegularFile(entry)
+                        && !entry.getFileName().toString().startsWith("gyre-"));
+        return Stream.concat(gyre.stream(), libraries).toList();
+    }
+
+    /** Returns the class path of a node that runs on {@code gyre}. The node's program may be a class of these tests. */
+    static String ofNode(Collection<Path> gyre) {
+        var needed = withLibraries(gyre).stream()
+                .filter(entry -> gyre.contains(entry)
+                        || !CONNECTOR_LIBRARY.matcher(entry.toString()).find());
+        return join(
+                Stream.concat(needed, Stream.of(locationOf(ClassPath.class))).toList());
+    }
+
+    /** Returns the class path of a node that runs on this build. */
+    static String ofCurrentNode() {
+        return ofNode(Artifact.allCurrent().values());
+    }
+
+    static String join(List<Path> entries) {
+        return entries.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
+    }
+}

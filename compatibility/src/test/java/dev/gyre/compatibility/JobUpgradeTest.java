@@ -1,0 +1,120 @@
+package dev.gyre.compatibility;
+
+import static dev.gyre.compatibility.ProcessCluster.NODES;
+import static dev.gyre.compatibility.ProcessCluster.isOfType;
+import static dev.gyre.compatibility.ProcessCluster.request;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.examples.streamcount.StreamCountNode;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.Soak;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Upgrades the nodes of a running job one by one, and checks after each step that every record was counted once. */
+@Timeout(600)
+@Needs(Program.GIT)
+class JobUpgradeTest {
+    /** The stored format of the first release whose jobs can be upgraded while they run. */
+    private static final int FIRST_FORMAT = 7;
+
+    private final List<String> keys = new ArrayList<>();
+    private int attempts;
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    @Test
+    void jobOfTheLastReleaseContinuesAndCountsEachRecordOnce() throws Exception {
+        upgrade(Release.last());
+    }
+
+    @Soak
+    @ParameterizedTest
+    @MethodSource("earlierReleases")
+    void jobOfAnEarlierReleaseContinuesAndCountsEachRecordOnce(Release release) throws Exception {
+        upgrade(release);
+    }
+
+    static List<Release> earlierReleases() {
+        return Release.earlier().stream()
+                .filter(release -> release.sample().format() >= FIRST_FORMAT)
+                .toList();
+    }
+
+    private void upgrade(Release release) throws Exception {
+        var released = release.nodeClassPath();
+        var current = ClassPath.ofCurrentNode();
+        try (var cluster = new ProcessCluster(folder, List.of(StreamCountNode.class.getName()))) {
+            cluster.start(NODES, released);
+            addAndCount(cluster, "n0");
+            // The next snapshot may have begun before the add. The one after it has state for the new nodes to restore.
+            long snapshot = awaitStatus(cluster, "n0", "it has a status", status -> true)
+                    .path("snapshot")
+                    .asLong();
+            awaitStatus(
+                    cluster,
+                    "n0",
+                    "the release has taken a snapshot",
+                    status -> status.path("snapshot").asLong() >= snapshot + 2);
+
+            cluster.restart("n2", current);
+            addAndCount(cluster, "n0");
+            if (release.sample().format() == FIRST_FORMAT) {
+                awaitStatus(
+                        cluster,
+                        "n2",
+                        "the new node reports why it gets no work",
+                        status -> status.path("notices").toString().contains("earlier release of Gyre"));
+            }
+
+            cluster.restart("n1", current);
+            addAndCount(cluster, "n1");
+
+            cluster.restart("n0", current);
+            addAndCount(cluster, "n0");
+            awaitStatus(
+                    cluster,
+                    "n0",
+                    "all nodes are alive",
+                    status -> status.path("alive").size() == NODES.size());
+        }
+    }
+
+    /** Adds 1 to a new key, and checks the totals of all keys so far. */
+    private void addAndCount(ProcessCluster cluster, String node) {
+        // An add without a reply may still take effect, so each attempt has a key of its own.
+        cluster.processes()
+                .until(
+                        node + " accepts an add",
+                        () -> cluster.call(
+                                node,
+                                request("add").put("key", "key " + ++attempts).put("value", 1)),
+                        reply -> isOfType(reply, "add_ok"));
+        keys.add("key " + attempts);
+        for (var key : keys) {
+            var total = cluster.callUntil(node, request("total").put("key", key), "total_ok");
+            assertThat(total.path("value").asInt())
+                    .as("the total of %s at %s", key, node)
+                    .isOne();
+        }
+    }
+
+    private static JsonNode awaitStatus(
+            ProcessCluster cluster, String node, String goal, Predicate<JsonNode> condition) {
+        return cluster.processes()
+                .until(
+                        goal,
+                        () -> cluster.call(node, request("job_status")),
+                        status -> isOfType(status, "job_status_ok") && condition.test(status));
+    }
+}

@@ -1,0 +1,30 @@
+package dev.gyre.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.example.v2.Shards;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A release without journals ignores their files, so the logs of the groups must be complete after a shutdown. */
+@Timeout(120)
+class JournalShutdownTest {
+    @Test
+    void logsAreCompleteWithoutTheJournalAfterAGracefulShutdown(@TempDir Path folder) throws Exception {
+        try (var host = MakeRelease.shards(folder)) {
+            MakeRelease.increment(host.client(Shards.Msg.class), 0, MakeRelease.INCREMENTS);
+        }
+        try (var journals = Files.newDirectoryStream(folder.resolve("n0"), "raft-journal-*")) {
+            for (var journal : journals) {
+                Files.delete(journal);
+            }
+        }
+        try (var host = MakeRelease.shards(folder)) {
+            assertThat(MakeRelease.ask(host.client(Shards.Msg.class), "n0", new Shards.Msg.Get(Shards.COUNT - 1)))
+                    .isEqualTo(new Shards.Msg.Counted(MakeRelease.INCREMENTS));
+        }
+    }
+}

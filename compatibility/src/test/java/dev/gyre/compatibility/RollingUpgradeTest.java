@@ -1,0 +1,175 @@
+package dev.gyre.compatibility;
+
+import static dev.gyre.compatibility.ProcessCluster.NODES;
+import static dev.gyre.compatibility.ProcessCluster.isOfType;
+import static dev.gyre.compatibility.ProcessCluster.request;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.examples.raftkv.RaftKvNode;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Soak;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Upgrades a Raft group node by node while a client writes. On the way, an old leader sends a snapshot to a new
+ * follower, and a new leader sends one to an old follower. Both transfers lose a chunk, so that the two versions must
+ * also agree on how to resume. {@link KvUpgradeTest} covers the network's encoding of the same messages.
+ */
+@Timeout(600)
+@Needs(Program.GIT)
+class RollingUpgradeTest {
+    /** Enough writes for the leader to discard the entries that a disconnected follower lacks. */
+    private static final int WRITES_PER_SNAPSHOT = 100;
+
+    private static final List<String> RAFT_KV = List.of(RaftKvNode.class.getName(), "--snapshot-kib", "1");
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    /** The requests of one kind of service. */
+    private interface Client {
+        /** Writes a key through a node, and returns whether that was acknowledged. */
+        boolean write(String node, int key);
+
+        /** Asserts that a node has the keys below {@code count}, and waits for it if it is catching up. */
+        void assertHasKeys(String node, int count);
+    }
+
+    private record KvClient(ProcessCluster cluster) implements Client {
+        @Override
+        public boolean write(String node, int key) {
+            return isOfType(cluster.call(node, request("write").put("key", key).put("value", key)), "write_ok");
+        }
+
+        @Override
+        public void assertHasKeys(String node, int count) {
+            for (int key = 0; key < count; key++) {
+                var reply = cluster.callUntil(node, request("read").put("key", key), "read_ok");
+                assertThat(reply.path("value").asInt(-1))
+                        .as("key %s at %s", key, node)
+                        .isEqualTo(key);
+            }
+        }
+    }
+
+    /** A client of {@link KeyListNode} that keeps one session throughout the upgrade. */
+    private record ReplicaClient(ProcessCluster cluster, long session) implements Client {
+        static ReplicaClient open(ProcessCluster cluster) {
+            var opened = cluster.callUntil("n0", request("open_session"), "open_session_ok");
+            return new ReplicaClient(cluster, opened.path("session").asLong());
+        }
+
+        private ObjectNode append(int key) {
+            var submit = request("submit").put("session", session);
+            submit.put("sequence", key + 1).put("acknowledged", key);
+            return submit.set("command", request("append").put("key", key));
+        }
+
+        private static List<Integer> keys(JsonNode applied) {
+            return applied.at("/reply/keys").valueStream().map(JsonNode::asInt).toList();
+        }
+
+        @Override
+        public boolean write(String node, int key) {
+            return isOfType(cluster.call(node, append(key)), "applied");
+        }
+
+        @Override
+        public void assertHasKeys(String node, int count) {
+            ObjectNode read = request("query").set("command", request("read"));
+            assertThat(keys(cluster.callUntil(node, read, "applied")))
+                    .as("the keys at %s", node)
+                    .isEqualTo(IntStream.range(0, count).boxed().toList());
+            assertThat(keys(cluster.callUntil(node, append(count - 1), "applied")))
+                    .as("the session's reply to a repeated command at %s", node)
+                    .containsExactly(count - 1);
+        }
+    }
+
+    @Test
+    void raftGroupOfTheLastReleaseLosesNoWrite() throws Exception {
+        upgrade(Release.last(), RAFT_KV, KvClient::new);
+    }
+
+    @Soak
+    @ParameterizedTest
+    @MethodSource("dev.gyre.compatibility.Release#earlier")
+    void raftGroupOfAnEarlierReleaseLosesNoWrite(Release release) throws Exception {
+        upgrade(release, RAFT_KV, KvClient::new);
+    }
+
+    @Slow
+    @ParameterizedTest
+    @MethodSource("releasesWithReplicas")
+    void replicaGroupAppliesEachCommandOnce(Release release) throws Exception {
+        upgrade(release, List.of(KeyListNode.class.getName()), ReplicaClient::open);
+    }
+
+    static List<Release> releasesWithReplicas() {
+        return Release.all().stream()
+                .filter(release -> release.sample().has(StoredReplicas.ARCHIVE))
+                .toList();
+    }
+
+    private void upgrade(Release release, List<String> program, Function<ProcessCluster, Client> connect)
+            throws Exception {
+        var released = release.nodeClassPath();
+        var current = ClassPath.ofCurrentNode();
+        try (var cluster = new ProcessCluster(folder, program)) {
+            cluster.start(NODES, released);
+            var client = connect.apply(cluster);
+            var writer = new Writer(cluster.processes(), cluster::connectedNodes, client::write);
+            writer.write(NODES.size());
+
+            // The other two nodes are old, so the snapshot comes from an old leader.
+            writer.writeDuring(() -> cluster.stop("n0"));
+            cluster.startDisconnected(List.of("n0"), current);
+            catchUpFromSnapshot("n0", cluster, client, writer);
+
+            // The majority now consists of one old node and one new node.
+            writer.writeDuring(() -> cluster.restart("n1", current));
+            writer.write(NODES.size());
+            client.assertHasKeys("n1", writer.acknowledged());
+
+            // The other two nodes are new, so the snapshot comes from a new leader.
+            cluster.disconnect("n2");
+            catchUpFromSnapshot("n2", cluster, client, writer);
+
+            writer.writeDuring(() -> cluster.restart("n2", current));
+            writer.write(NODES.size());
+            client.assertHasKeys("n2", writer.acknowledged());
+            cluster.processes().assertNoErrorIsLogged();
+        }
+    }
+
+    /** Lets a disconnected node fall behind the leader's log, connects it, and drops the first chunk that it is sent. */
+    private static void catchUpFromSnapshot(String node, ProcessCluster cluster, Client client, Writer writer) {
+        writer.write(WRITES_PER_SNAPSHOT);
+        var chunks = new AtomicInteger();
+        cluster.dropIf(message -> isChunkFor(node, message) && chunks.incrementAndGet() == 1);
+        cluster.connect(node);
+        cluster.processes().until(node + " is sent a snapshot's chunk again", chunks::get, count -> count > 1);
+        client.assertHasKeys(node, writer.acknowledged());
+        writer.write(NODES.size());
+    }
+
+    /** Returns whether a message carries bytes of a snapshot to a node. A probe has none. */
+    private static boolean isChunkFor(String node, JsonNode message) {
+        return message.path("dest").asText().equals(node)
+                && isOfType(message.path("body"), "raft_snapshot")
+                && !message.at("/body/chunk/bytes").asText().isEmpty();
+    }
+}
