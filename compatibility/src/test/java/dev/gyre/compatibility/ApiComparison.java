@@ -10,7 +10,6 @@ import japicmp.model.JApiCompatibility;
 import japicmp.model.JApiParameter;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -147,10 +146,6 @@ final class ApiComparison {
     }
 
     private static URLClassLoader loader(List<Path> classPath) throws IOException {
-        var urls = new ArrayList<URL>();
-        for (var entry : classPath) {
-            urls.add(entry.toUri().toURL());
-        }
-        return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+        return new URLClassLoader(ClassPath.urls(classPath), ClassLoader.getPlatformClassLoader());
     }
 }

@@ -2,6 +2,7 @@ package dev.gyre.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that the comparison behind {@link ApiTest} tells breaking changes from compatible ones. */
+@Slow
 class ApiComparisonTest {
     private static final String RELEASED = """
             package sample;

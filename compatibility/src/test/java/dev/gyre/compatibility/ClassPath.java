@@ -1,9 +1,12 @@
 package dev.gyre.compatibility;
 
 import java.io.File;
+import java.net.MalformedURLException;
 import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -38,18 +41,20 @@ final class ClassPath {
         return Stream.concat(gyre.stream(), libraries).toList();
     }
 
-    /** Returns the class path of a node that runs on {@code gyre}. The node's program may be a class of these tests. */
-    static String ofNode(Collection<Path> gyre) {
-        var needed = withLibraries(gyre).stream()
+    /** Returns {@code gyre} followed by the third-party libraries that a node of the examples may need. */
+    static List<Path> ofNode(Collection<Path> gyre) {
+        return withLibraries(gyre).stream()
                 .filter(entry -> gyre.contains(entry)
-                        || !CONNECTOR_LIBRARY.matcher(entry.toString()).find());
-        return join(
-                Stream.concat(needed, Stream.of(locationOf(ClassPath.class))).toList());
+                        || !CONNECTOR_LIBRARY.matcher(entry.toString()).find())
+                .toList();
     }
 
-    /** Returns the class path of a node that runs on this build. */
-    static String ofCurrentNode() {
-        return ofNode(Artifact.allCurrent().values());
+    static URL[] urls(List<Path> entries) throws MalformedURLException {
+        var urls = new ArrayList<URL>();
+        for (var entry : entries) {
+            urls.add(entry.toUri().toURL());
+        }
+        return urls.toArray(URL[]::new);
     }
 
     static String join(List<Path> entries) {

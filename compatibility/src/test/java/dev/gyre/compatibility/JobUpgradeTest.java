@@ -1,12 +1,11 @@
 package dev.gyre.compatibility;
 
-import static dev.gyre.compatibility.ProcessCluster.NODES;
-import static dev.gyre.compatibility.ProcessCluster.isOfType;
-import static dev.gyre.compatibility.ProcessCluster.request;
+import static dev.gyre.compatibility.StdioCluster.NODES;
+import static dev.gyre.compatibility.StdioCluster.isOfType;
+import static dev.gyre.compatibility.StdioCluster.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gyre.examples.streamcount.StreamCountNode;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
 import dev.gyre.testsupport.Soak;
@@ -52,10 +51,8 @@ class JobUpgradeTest {
     }
 
     private void upgrade(Release release) throws Exception {
-        var released = release.nodeClassPath();
-        var current = ClassPath.ofCurrentNode();
-        try (var cluster = new ProcessCluster(folder, List.of(StreamCountNode.class.getName()))) {
-            cluster.start(NODES, released);
+        try (var cluster = new StdioCluster(release, HostedProgram.STREAM_COUNT, folder)) {
+            cluster.startReleased();
             addAndCount(cluster, "n0");
             // The next snapshot may have begun before the add. The one after it has state for the new nodes to restore.
             long snapshot = awaitStatus(cluster, "n0", "it has a status", status -> true)
@@ -67,7 +64,7 @@ class JobUpgradeTest {
                     "the release has taken a snapshot",
                     status -> status.path("snapshot").asLong() >= snapshot + 2);
 
-            cluster.restart("n2", current);
+            cluster.upgradeAndConnect("n2");
             addAndCount(cluster, "n0");
             if (release.sample().format() == FIRST_FORMAT) {
                 awaitStatus(
@@ -77,10 +74,10 @@ class JobUpgradeTest {
                         status -> status.path("notices").toString().contains("earlier release of Gyre"));
             }
 
-            cluster.restart("n1", current);
+            cluster.upgradeAndConnect("n1");
             addAndCount(cluster, "n1");
 
-            cluster.restart("n0", current);
+            cluster.upgradeAndConnect("n0");
             addAndCount(cluster, "n0");
             awaitStatus(
                     cluster,
@@ -91,9 +88,9 @@ class JobUpgradeTest {
     }
 
     /** Adds 1 to a new key, and checks the totals of all keys so far. */
-    private void addAndCount(ProcessCluster cluster, String node) {
+    private void addAndCount(StdioCluster cluster, String node) {
         // An add without a reply may still take effect, so each attempt has a key of its own.
-        cluster.processes()
+        cluster.monitor()
                 .until(
                         node + " accepts an add",
                         () -> cluster.call(
@@ -110,8 +107,8 @@ class JobUpgradeTest {
     }
 
     private static JsonNode awaitStatus(
-            ProcessCluster cluster, String node, String goal, Predicate<JsonNode> condition) {
-        return cluster.processes()
+            StdioCluster cluster, String node, String goal, Predicate<JsonNode> condition) {
+        return cluster.monitor()
                 .until(
                         goal,
                         () -> cluster.call(node, request("job_status")),

@@ -1,6 +1,6 @@
 package dev.gyre.compatibility;
 
-import dev.gyre.core.host.Node;
+import dev.gyre.core.host.StdioHost;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.replica.Context;
@@ -46,13 +46,13 @@ final class KeyListNode {
 
     private KeyListNode() {}
 
-    public static void main(String[] arguments) {
+    static StdioHost<ReplicaProtocol, Runnable> host() {
         var defaults = RaftSettings.defaults();
         var settings = new RaftSettings(
                 defaults.timing(), defaults.limits(), new Compaction(512, 64, 128), defaults.leaseDrift());
         var spec = ReplicaSpec.of(KeyList.class, KeyList::new)
                 .withRaftSettings(settings)
                 .withSessionTimeout(Duration.ofHours(1));
-        Node.run(ReplicaProtocol.class, ReplicaService.factory(spec), arguments);
+        return new StdioHost<>(ReplicaProtocol.class, ReplicaService.factory(spec), List.of());
     }
 }

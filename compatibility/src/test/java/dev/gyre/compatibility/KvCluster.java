@@ -1,8 +1,7 @@
 package dev.gyre.compatibility;
 
-import static dev.gyre.compatibility.ProcessCluster.isOfType;
-import static dev.gyre.compatibility.ProcessCluster.request;
-import static org.assertj.core.api.Assertions.assertThat;
+import static dev.gyre.compatibility.StdioCluster.isOfType;
+import static dev.gyre.compatibility.StdioCluster.request;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -23,6 +22,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +32,9 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
@@ -55,19 +57,23 @@ final class KvCluster implements AutoCloseable {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
+    /** A node exits before the optimizing compiler or a parallel collector would pay off. */
+    private static final List<String> JVM_OPTIONS = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmn64m");
+
     private record Connection(Socket socket, BufferedReader lines) {}
 
     private final Path folder;
     private final Path certificates;
     private final SocketFactory sockets;
     private final Map<String, Integer> ports = new TreeMap<>();
-    private final NodeProcesses processes;
+    private final Map<String, Process> running = new ConcurrentSkipListMap<>();
+    private final ClusterMonitor monitor;
     private final Map<String, Queue<Connection>> idle = new ConcurrentHashMap<>();
 
     /** @param folder holds the data and the logs of the nodes */
     KvCluster(Path folder) throws IOException, GeneralSecurityException, URISyntaxException {
         this.folder = folder;
-        processes = new NodeProcesses(folder);
+        monitor = new ClusterMonitor(folder, this::hasCrashedNode);
         certificates = Path.of(Objects.requireNonNull(KvCluster.class.getResource("/upgrade-tls"))
                 .toURI());
         sockets = trusting(certificates.resolve("ca.pem"));
@@ -108,28 +114,44 @@ final class KvCluster implements AutoCloseable {
         return request("put").put("key", key).put("value", value);
     }
 
-    NodeProcesses processes() {
-        return processes;
+    ClusterMonitor monitor() {
+        return monitor;
     }
 
-    /** Starts nodes, and returns when they answer. */
-    void start(List<String> ids, String classPath) throws IOException {
+    /** A node that is being stopped is removed before it exits, hence the second look at the map. */
+    private boolean hasCrashedNode() {
+        return running.values().stream().anyMatch(process -> !process.isAlive() && running.containsValue(process));
+    }
+
+    List<String> runningNodes() {
+        return List.copyOf(running.keySet());
+    }
+
+    /** Starts nodes on the jars, or folders of classes, of one version, and returns when they answer. */
+    void start(List<String> ids, Collection<Path> gyre) throws IOException {
         for (var id : ids) {
-            processes.launch(id, classPath, command(id));
+            var log = folder.resolve(id + ".log").toFile();
+            var node = new ProcessBuilder(command(id, gyre))
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log));
+            running.put(id, node.start());
         }
         for (var id : ids) {
-            processes.until(id + " answers", () -> call(id, request("status")), Optional::isPresent);
+            monitor.until(id + " answers", () -> call(id, request("status")), Optional::isPresent);
         }
     }
 
     /** Returns a node's command line. The peers of a node that joins are all nodes before it. */
-    private List<String> command(String id) {
+    private List<String> command(String id, Collection<Path> gyre) {
         var peers = ports.entrySet().stream()
                 .filter(peer ->
                         FOUNDERS.contains(peer.getKey()) || peer.getKey().compareTo(id) <= 0)
                 .map(peer -> peer.getKey() + "=localhost:" + peer.getValue())
                 .toList();
         var command = new ArrayList<String>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(JVM_OPTIONS);
+        command.addAll(List.of("-cp", ClassPath.join(ClassPath.ofNode(gyre))));
         command.addAll(List.of("dev.gyre.examples.kv.Kv", "start", "--node", id, "--data-dir", folder.toString()));
         command.addAll(List.of("--listen", "localhost:" + ports.get(id), "--peers", String.join(",", peers)));
         command.addAll(List.of("--tls-cert", certificates + "/nodes.pem", "--tls-key", certificates + "/nodes.key"));
@@ -142,9 +164,12 @@ final class KvCluster implements AutoCloseable {
 
     /** Stops a node with SIGTERM, and asserts that it shuts down gracefully. */
     void stop(String id) throws InterruptedException {
-        assertThat(processes.stop(id))
-                .as(() -> "the exit code of " + id + processes.logs())
-                .isZero();
+        var process = Objects.requireNonNull(running.remove(id));
+        process.destroy();
+        if (!process.waitFor(ClusterMonitor.TIMEOUT.toSeconds(), TimeUnit.SECONDS) || process.exitValue() != 0) {
+            process.destroyForcibly();
+            throw new AssertionError(id + " did not shut down gracefully" + monitor.logs());
+        }
     }
 
     /** Returns the body of a node's reply, or empty if the node is down or does not answer in time. */
@@ -180,7 +205,7 @@ final class KvCluster implements AutoCloseable {
 
     /** Repeats an idempotent request while the node has no leader or does not answer, and returns the reply. */
     JsonNode callUntilAnswered(String node, ObjectNode body) {
-        var reply = processes
+        var reply = monitor
                 .until(node + " answers " + body.path("type"), () -> call(node, body), KvCluster::isFinal)
                 .orElseThrow();
         if (reply.has("code")) {
@@ -235,10 +260,10 @@ final class KvCluster implements AutoCloseable {
             if (isDone.getAsBoolean()) {
                 return true;
             }
-            processes.ids().stream().filter(this::isLeader).findFirst().ifPresent(leader -> call(leader, body));
+            runningNodes().stream().filter(this::isLeader).findFirst().ifPresent(leader -> call(leader, body));
             return false;
         };
-        processes.until(body + " takes effect", attempt, Boolean::booleanValue);
+        monitor.until(body + " takes effect", attempt, Boolean::booleanValue);
     }
 
     boolean hasSnapshot(String node) throws IOException {
@@ -257,7 +282,7 @@ final class KvCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        processes.close();
+        running.values().forEach(process -> process.destroyForcibly().onExit().join());
         idle.values().forEach(pool -> pool.forEach(KvCluster::close));
     }
 }

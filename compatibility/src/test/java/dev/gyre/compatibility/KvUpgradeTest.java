@@ -7,6 +7,7 @@ import dev.gyre.testsupport.Program;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -60,14 +61,14 @@ class KvUpgradeTest {
     }
 
     private void growAndUpgrade(Release release) throws Exception {
-        var released = release.nodeClassPath();
-        var current = ClassPath.ofCurrentNode();
+        var released = release.jars().values();
+        var current = Artifact.allCurrent().values();
         try (var cluster = new KvCluster(release.sample().unpack(MakeRelease.KV, folder))) {
             cluster.start(KvCluster.STORED, released);
             join(cluster, current);
             var writer = new Writer(
-                    cluster.processes(),
-                    cluster.processes()::ids,
+                    cluster.monitor(),
+                    cluster::runningNodes,
                     (node, key) -> cluster.tryPut(node, "key " + key, "" + key));
             writer.write(WRITES_PER_STEP);
             for (var node : KvCluster.STORED) {
@@ -87,22 +88,22 @@ class KvUpgradeTest {
             for (var node : GROWN) {
                 assertThat(cluster.members(node)).isEqualTo(GROWN);
             }
-            cluster.processes().assertNoErrorIsLogged();
+            cluster.monitor().assertNoErrorIsLogged();
         }
     }
 
     private void addOldNode(Release release) throws Exception {
-        var released = release.nodeClassPath();
+        var released = release.jars().values();
         try (var cluster = new KvCluster(release.sample().unpack(MakeRelease.KV, folder))) {
             // Two of the three members are a majority, and so are these two and the one that joins.
-            cluster.start(List.of("n1", "n2"), ClassPath.ofCurrentNode());
+            cluster.start(List.of("n1", "n2"), Artifact.allCurrent().values());
             join(cluster, released);
-            cluster.processes().assertNoErrorIsLogged();
+            cluster.monitor().assertNoErrorIsLogged();
         }
     }
 
-    private static void join(KvCluster cluster, String classPath) throws Exception {
-        cluster.start(List.of("n3"), classPath);
+    private static void join(KvCluster cluster, Collection<Path> gyre) throws Exception {
+        cluster.start(List.of("n3"), gyre);
         cluster.add("n3");
         assertHasStoredKeys(cluster, "n3");
         // Its log is far too short for a snapshot of its own.

@@ -361,9 +361,9 @@ final class MakeRelease {
 
     /** Founds a store on two nodes, writes until they take a snapshot, and lets a third node join. */
     private static void kv(Path folder) throws Exception {
-        var classPath = ClassPath.ofCurrentNode();
+        var gyre = Artifact.allCurrent().values();
         try (var cluster = new KvCluster(folder)) {
-            cluster.start(List.of("n0", "n1"), classPath);
+            cluster.start(List.of("n0", "n1"), gyre);
             for (int key = 0; key < KV_KEYS / 2; key++) {
                 cluster.callUntilAnswered("n0", KvCluster.put("stored " + key, "välue " + key));
             }
@@ -372,7 +372,7 @@ final class MakeRelease {
                 cluster.callUntilAnswered("n0", KvCluster.put("ballast", ballast));
             }
             cluster.callUntilAnswered("n0", KvCluster.put("ballast", ""));
-            cluster.start(List.of("n2"), classPath);
+            cluster.start(List.of("n2"), gyre);
             cluster.add("n2");
             for (int key = KV_KEYS / 2; key < KV_KEYS; key++) {
                 cluster.callUntilAnswered("n2", KvCluster.put("stored " + key, "välue " + key));

@@ -61,11 +61,6 @@ record Release(Sample sample, String commit) {
                 : Optional.of(git("show", commit + ":" + path));
     }
 
-    /** Returns the class path of a node that runs on this release. */
-    String nodeClassPath() throws IOException, InterruptedException {
-        return ClassPath.ofNode(jars().values());
-    }
-
     /** Returns the jar of each artifact that this release had. */
     Map<Artifact, Path> jars() throws IOException, InterruptedException {
         var cache = Files.createDirectories(ROOT.resolve("target/baselines").resolve(commit));

@@ -1,13 +1,12 @@
 package dev.gyre.compatibility;
 
-import static dev.gyre.compatibility.ProcessCluster.NODES;
-import static dev.gyre.compatibility.ProcessCluster.isOfType;
-import static dev.gyre.compatibility.ProcessCluster.request;
+import static dev.gyre.compatibility.StdioCluster.NODES;
+import static dev.gyre.compatibility.StdioCluster.isOfType;
+import static dev.gyre.compatibility.StdioCluster.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gyre.examples.raftkv.RaftKvNode;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
 import dev.gyre.testsupport.Slow;
@@ -26,15 +25,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Upgrades a Raft group node by node while a client writes. On the way, an old leader sends a snapshot to a new
  * follower, and a new leader sends one to an old follower. Both transfers lose a chunk, so that the two versions must
- * also agree on how to resume. {@link KvUpgradeTest} covers the network's encoding of the same messages.
+ * also agree on how to resume. {@link KvUpgradeTest} covers real processes, and the network's encoding.
  */
 @Timeout(600)
 @Needs(Program.GIT)
 class RollingUpgradeTest {
     /** Enough writes for the leader to discard the entries that a disconnected follower lacks. */
     private static final int WRITES_PER_SNAPSHOT = 100;
-
-    private static final List<String> RAFT_KV = List.of(RaftKvNode.class.getName(), "--snapshot-kib", "1");
 
     @TempDir
     private Path folder = Path.of("");
@@ -48,7 +45,7 @@ class RollingUpgradeTest {
         void assertHasKeys(String node, int count);
     }
 
-    private record KvClient(ProcessCluster cluster) implements Client {
+    private record KvClient(StdioCluster cluster) implements Client {
         @Override
         public boolean write(String node, int key) {
             return isOfType(cluster.call(node, request("write").put("key", key).put("value", key)), "write_ok");
@@ -66,8 +63,8 @@ class RollingUpgradeTest {
     }
 
     /** A client of {@link KeyListNode} that keeps one session throughout the upgrade. */
-    private record ReplicaClient(ProcessCluster cluster, long session) implements Client {
-        static ReplicaClient open(ProcessCluster cluster) {
+    private record ReplicaClient(StdioCluster cluster, long session) implements Client {
+        static ReplicaClient open(StdioCluster cluster) {
             var opened = cluster.callUntil("n0", request("open_session"), "open_session_ok");
             return new ReplicaClient(cluster, opened.path("session").asLong());
         }
@@ -101,21 +98,21 @@ class RollingUpgradeTest {
 
     @Test
     void raftGroupOfTheLastReleaseLosesNoWrite() throws Exception {
-        upgrade(Release.last(), RAFT_KV, KvClient::new);
+        upgrade(Release.last(), HostedProgram.RAFT_KV, KvClient::new);
     }
 
     @Soak
     @ParameterizedTest
     @MethodSource("dev.gyre.compatibility.Release#earlier")
     void raftGroupOfAnEarlierReleaseLosesNoWrite(Release release) throws Exception {
-        upgrade(release, RAFT_KV, KvClient::new);
+        upgrade(release, HostedProgram.RAFT_KV, KvClient::new);
     }
 
     @Slow
     @ParameterizedTest
     @MethodSource("releasesWithReplicas")
     void replicaGroupAppliesEachCommandOnce(Release release) throws Exception {
-        upgrade(release, List.of(KeyListNode.class.getName()), ReplicaClient::open);
+        upgrade(release, HostedProgram.KEY_LIST, ReplicaClient::open);
     }
 
     static List<Release> releasesWithReplicas() {
@@ -124,23 +121,20 @@ class RollingUpgradeTest {
                 .toList();
     }
 
-    private void upgrade(Release release, List<String> program, Function<ProcessCluster, Client> connect)
+    private void upgrade(Release release, HostedProgram program, Function<StdioCluster, Client> connect)
             throws Exception {
-        var released = release.nodeClassPath();
-        var current = ClassPath.ofCurrentNode();
-        try (var cluster = new ProcessCluster(folder, program)) {
-            cluster.start(NODES, released);
+        try (var cluster = new StdioCluster(release, program, folder)) {
+            cluster.startReleased();
             var client = connect.apply(cluster);
-            var writer = new Writer(cluster.processes(), cluster::connectedNodes, client::write);
+            var writer = new Writer(cluster.monitor(), cluster::connectedNodes, client::write);
             writer.write(NODES.size());
 
             // The other two nodes are old, so the snapshot comes from an old leader.
-            writer.writeDuring(() -> cluster.stop("n0"));
-            cluster.startDisconnected(List.of("n0"), current);
+            writer.writeDuring(() -> cluster.upgrade("n0"));
             catchUpFromSnapshot("n0", cluster, client, writer);
 
             // The majority now consists of one old node and one new node.
-            writer.writeDuring(() -> cluster.restart("n1", current));
+            writer.writeDuring(() -> cluster.upgradeAndConnect("n1"));
             writer.write(NODES.size());
             client.assertHasKeys("n1", writer.acknowledged());
 
@@ -148,20 +142,20 @@ class RollingUpgradeTest {
             cluster.disconnect("n2");
             catchUpFromSnapshot("n2", cluster, client, writer);
 
-            writer.writeDuring(() -> cluster.restart("n2", current));
+            writer.writeDuring(() -> cluster.upgradeAndConnect("n2"));
             writer.write(NODES.size());
             client.assertHasKeys("n2", writer.acknowledged());
-            cluster.processes().assertNoErrorIsLogged();
+            cluster.monitor().assertNoErrorIsLogged();
         }
     }
 
     /** Lets a disconnected node fall behind the leader's log, connects it, and drops the first chunk that it is sent. */
-    private static void catchUpFromSnapshot(String node, ProcessCluster cluster, Client client, Writer writer) {
+    private static void catchUpFromSnapshot(String node, StdioCluster cluster, Client client, Writer writer) {
         writer.write(WRITES_PER_SNAPSHOT);
         var chunks = new AtomicInteger();
         cluster.dropIf(message -> isChunkFor(node, message) && chunks.incrementAndGet() == 1);
         cluster.connect(node);
-        cluster.processes().until(node + " is sent a snapshot's chunk again", chunks::get, count -> count > 1);
+        cluster.monitor().until(node + " is sent a snapshot's chunk again", chunks::get, count -> count > 1);
         client.assertHasKeys(node, writer.acknowledged());
         writer.write(NODES.size());
     }

@@ -23,6 +23,7 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.TextFiles;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -167,6 +168,7 @@ class StoredTest {
                 (orders, lines) -> Loyalty.job(orders, lines).stateIn(storage));
     }
 
+    @Slow
     @Needs(Program.MINIO)
     @Stored(MakeRelease.BUCKET_JOB)
     void jobWithoutItsDisksResumesFromTheBucket(Path archive, @TempDir Path server) throws Exception {

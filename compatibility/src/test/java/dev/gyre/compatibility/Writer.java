@@ -10,13 +10,13 @@ import java.util.function.Supplier;
 
 /** A client that writes the keys 0, 1, 2 and so on through the nodes in turn, and repeats each until it is acknowledged. */
 final class Writer {
-    /** Leaves the processors to a node that is starting. */
+    /** Leaves the processors to the step. */
     private static final Duration BACKGROUND_PAUSE = Duration.ofMillis(20);
 
     /** Keeps the work of a test independent of how long a node takes to start. */
     private static final int BACKGROUND_WRITES_MAX = 40;
 
-    private final NodeProcesses processes;
+    private final ClusterMonitor monitor;
     private final Supplier<List<String>> nodes;
     private final BiPredicate<String, Integer> write;
     private int acknowledged;
@@ -31,8 +31,8 @@ final class Writer {
      * @param nodes returns the nodes that may be asked at present
      * @param write sends a key to a node, and returns whether the write was acknowledged
      */
-    Writer(NodeProcesses processes, Supplier<List<String>> nodes, BiPredicate<String, Integer> write) {
-        this.processes = processes;
+    Writer(ClusterMonitor monitor, Supplier<List<String>> nodes, BiPredicate<String, Integer> write) {
+        this.monitor = monitor;
         this.nodes = nodes;
         this.write = write;
     }
@@ -45,7 +45,7 @@ final class Writer {
     /** Writes the next {@code count} keys. */
     void write(int count) {
         for (int i = 0; i < count; i++) {
-            processes.until("key " + acknowledged + " is written", this::attempt, Boolean::booleanValue);
+            monitor.until("key " + acknowledged + " is written", this::attempt, Boolean::booleanValue);
             acknowledged++;
         }
     }
