@@ -30,19 +30,6 @@ class KvUpgradeTest {
 
     @Slow
     @Test
-    void newNodeJoinsTheLastReleaseAndTheOthersAreUpgraded() throws Exception {
-        growAndUpgrade(Release.last());
-    }
-
-    @Soak
-    @ParameterizedTest
-    @MethodSource("earlierReleasesWithKv")
-    void newNodeJoinsAnEarlierReleaseAndTheOthersAreUpgraded(Release release) throws Exception {
-        growAndUpgrade(release);
-    }
-
-    @Slow
-    @Test
     void nodeOfTheLastReleaseJoinsFromTheSnapshotOfANewLeader() throws Exception {
         addOldNode(Release.last());
     }
@@ -55,12 +42,21 @@ class KvUpgradeTest {
     }
 
     static List<Release> earlierReleasesWithKv() {
-        return Release.earlier().stream()
+        return releasesWithKv().stream()
+                .filter(Release.earlier()::contains)
+                .toList();
+    }
+
+    static List<Release> releasesWithKv() {
+        return Release.all().stream()
                 .filter(release -> release.sample().has(MakeRelease.KV))
                 .toList();
     }
 
-    private void growAndUpgrade(Release release) throws Exception {
+    @Soak
+    @ParameterizedTest
+    @MethodSource("releasesWithKv")
+    void newNodeJoinsFromTheSnapshotOfAnOldLeaderAndTheOthersAreUpgraded(Release release) throws Exception {
         var released = release.jars().values();
         var current = Artifact.allCurrent().values();
         try (var cluster = new KvCluster(release.sample().unpack(MakeRelease.KV, folder))) {
