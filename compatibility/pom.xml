@@ -128,7 +128,11 @@
               <testIncludes>
                 <include>dev/gyre/compatibility/*.java</include>
                 <include>dev/gyre/orders/*.java</include>
-                <include>com/example/**/*.java</include>
+                <include>com/example/v1/Ledger.java</include>
+                <include>com/example/v1/Orders.java</include>
+                <include>com/example/v1/Sales.java</include>
+                <include>com/example/v1/package-info.java</include>
+                <include>com/example/v2/*.java</include>
               </testIncludes>
               <testExcludes>
                 <exclude>com/example/**/*Test.java</exclude>
