@@ -134,6 +134,10 @@
                 <include>com/example/v1/package-info.java</include>
                 <include>com/example/v2/*.java</include>
               </testIncludes>
+              <!-- The programs in com.example.v1 are never edited, and use API that has been deprecated since. -->
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:-deprecation</arg>
+              </compilerArgs>
               <testExcludes>
                 <exclude>com/example/**/*Test.java</exclude>
               </testExcludes>

@@ -6,7 +6,7 @@
 # Environment: GYRE_JAVA names the java to use. GYRE_JAVA_OPTIONS adds JVM options, which override the launcher's.
 # GYRE_PROFILE selects the launcher's options: short, server or job. GYRE_NO_CACHE=1 starts without a class cache, and
 # makes none. GYRE_PREPARE=1 builds the class cache if it is missing, and exits without starting the program.
-# docs/startup.md describes them.
+# docs/reference/startup.md describes them.
 
 gyre_target=$gyre_home/target
 gyre_work=$gyre_target/launch

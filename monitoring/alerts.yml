@@ -1,4 +1,4 @@
-# Alerts for Gyre's jobs and Raft groups; see docs/monitoring.md. The thresholds suit a job that takes a snapshot at
+# Alerts for Gyre's jobs and Raft groups; see docs/reference/monitoring.md. The thresholds suit a job that takes a snapshot at
 # least every few minutes. If your scrapes add other labels that differ between the nodes of a job, add them to each
 # "without" list.
 groups:

@@ -1,7 +1,7 @@
 # Runs the replicated key-value store (the kv example) on three pods, with TLS and tokens. It needs cert-manager and its
 # csi-driver, which gives each pod its own key, and a network plugin that enforces NetworkPolicy.
 #
-# To run a dataflow job instead, use the operator: see docs/kubernetes.md.
+# To run a dataflow job instead, use the operator: see docs/reference/kubernetes.md.
 #
 # Build the image from the Containerfile, and load it into the cluster or push it and change "image" below. Then:
 #

@@ -12,6 +12,6 @@
  * }</pre>
  *
  * <p>{@link dev.gyre.admin.AdminCli} is the command line {@code raft-admin}, to which a service can add commands of its
- * own. {@code docs/operations.md} describes the procedures.
+ * own. {@code docs/reference/operations.md} describes the commands.
  */
 package dev.gyre.admin;

@@ -24,7 +24,7 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples in the Javadoc of the node API and the hosts, and in docs/nodes.md. */
+/** Runs the examples in the Javadoc of the node API and the hosts, and in the manual. */
 class CoreExamplesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -152,7 +152,7 @@ class MonitoringFilesTest {
 
     /** Scrapes until the meters of the files and of the manual are there, and checks that the manual has all. */
     private static String awaitMeters(int port, Pattern kind) throws Exception {
-        var documented = names(METER_OF_JOB, Files.readString(Project.file("docs/monitoring.md")));
+        var documented = names(METER_OF_JOB, Files.readString(Project.file("docs/reference/monitoring.md")));
         var named = names(kind, Files.readString(ALERTS) + Files.readString(DASHBOARD));
         named.addAll(documented);
         await().atMost(PATIENCE)

@@ -44,7 +44,7 @@
  * }
  * }</pre>
  *
- * <p>The manual describes the protocol in {@code docs/network.md}, and TLS and authentication in
- * {@code docs/security.md}.
+ * <p>The manual describes the protocol in {@code docs/reference/network.md}, and TLS and authentication in
+ * {@code docs/reference/security.md}.
  */
 package dev.gyre.net;

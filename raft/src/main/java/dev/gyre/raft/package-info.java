@@ -18,7 +18,7 @@
  * <p>{@link dev.gyre.raft.RaftOptions} configures a group, {@link dev.gyre.raft.RaftGroups} runs several groups in one
  * node, and {@link dev.gyre.raft.RaftRecovery} revives a group that has lost its majority. The package
  * {@link dev.gyre.raft.replicated} offers a ready-made node around a state machine, and {@link dev.gyre.raft.session}
- * detects duplicate client requests. The guide is {@code docs/raft.md} in Gyre's repository.
+ * detects duplicate client requests. The guide is {@code docs/guide/embed-raft.md} in Gyre's repository.
  *
  * <p>Raft takes time, randomness, network and storage from the node, so it runs unchanged on a real network and in the
  * deterministic simulator.

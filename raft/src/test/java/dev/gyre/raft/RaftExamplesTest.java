@@ -28,7 +28,7 @@ import java.util.OptionalDouble;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples in the Javadoc and in docs/raft.md, other than the counter of {@link RaftPageTest}. */
+/** Runs the examples in the Javadoc and in docs/reference/raft.md, other than the counter of {@link RaftPageTest}. */
 class RaftExamplesTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

@@ -21,7 +21,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The counter that docs/raft.md shows. */
+/** The counter that docs/guide/embed-raft.md shows. */
 class RaftPageTest {
     sealed interface Msg {
         record Add(long delta) implements Msg {}

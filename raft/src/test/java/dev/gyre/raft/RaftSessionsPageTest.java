@@ -23,7 +23,7 @@ import java.util.Arrays;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The counter with client sessions that docs/raft.md shows. */
+/** The counter with client sessions that docs/reference/raft.md shows. */
 class RaftSessionsPageTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 

@@ -19,8 +19,8 @@ import dev.gyre.core.RpcError;
  * }
  * }</pre>
  *
- * <p>By default, commands, replies and the machine itself are stored as JSON; {@code docs/state.md} lists the supported
- * types. {@link ReplicaSpec} selects other codecs. A machine that keeps its state in a database implements
+ * <p>By default, commands, replies and the machine itself are stored as JSON; {@code docs/reference/state.md} lists the
+ * supported types. {@link ReplicaSpec} selects other codecs. A machine that keeps its state in a database implements
  * {@link DiskMachine}.
  *
  * <p>Calls to a machine never overlap, and each sees the effects of the previous ones, so it needs no synchronization.

@@ -151,7 +151,7 @@ public final class Job {
      *
      * <p>A job that has snapshots elsewhere resumes from the last one there, and then deletes it. A job that starts with
      * no data of its own resumes from the last snapshot in the bucket, and fences the cluster that wrote it. So two
-     * deployments of a job need different prefixes. See {@code docs/connectors/s3.md}.
+     * deployments of a job need different prefixes. See {@code docs/reference/connectors/s3.md}.
      *
      * @throws IllegalStateException if the location is in a bucket, and {@code gyre-s3} is not on the class path
      */
@@ -168,7 +168,7 @@ public final class Job {
      * folder or a bucket.
      *
      * <p>The environment variable {@code GYRE_STATE} takes precedence in {@link LocalJob#start} and in
-     * {@link ClusterJob#run}. See {@code docs/connectors/rocksdb.md}.
+     * {@link ClusterJob#run}. See {@code docs/reference/connectors/rocksdb.md}.
      *
      * @throws IllegalStateException if the storage is RocksDB, and {@code gyre-rocksdb} is not on the class path or
      *     does not support this platform

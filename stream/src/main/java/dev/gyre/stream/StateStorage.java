@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * {@link Job#stateIn}, or set the environment variable {@code GYRE_STATE} to its {@linkplain #of text}.
  *
  * <p>The choice changes neither a job's results nor its snapshots, so it may differ at every start and between the
- * nodes of a cluster. RocksDB needs the artifact {@code gyre-rocksdb}; see {@code docs/connectors/rocksdb.md}.
- * Instances are immutable.
+ * nodes of a cluster. RocksDB needs the artifact {@code gyre-rocksdb}; see
+ * {@code docs/reference/connectors/rocksdb.md}. Instances are immutable.
  */
 public final class StateStorage {
     private static final String HEAP = "heap";

@@ -37,7 +37,7 @@ import java.util.function.Predicate;
 /**
  * A table with at most one row per key, which changes over time. {@link KeyedStream#asTable} and
  * {@link KeyedStream#aggregate} create tables, the methods of this class derive others from them, and {@link #changes}
- * returns to a stream. See {@code docs/tables.md} for a guide.
+ * returns to a stream. See {@code docs/reference/tables.md} for a guide.
  *
  * <pre>{@code
  * Table<String, Long> perCity =

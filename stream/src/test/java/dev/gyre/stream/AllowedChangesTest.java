@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the dry run and to a real start of another; see {@link Upgrade} for the input.
  */
 class AllowedChangesTest {
-    private static final Path PAGE = Path.of("../docs/formats.md");
+    private static final Path PAGE = Path.of("../docs/reference/compatibility.md");
     private static final String HEADING = "### Keys, values and state of a job";
     private static final Pattern HEADER = Pattern.compile("\\| change \\||\\|---");
     private static final Duration PATIENCE = Duration.ofMinutes(1);

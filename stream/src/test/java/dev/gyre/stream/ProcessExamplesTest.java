@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
-/** The examples of {@code docs/process.md} and of the Javadoc of process functions. */
+/** The examples of {@code docs/reference/process.md} and of the Javadoc of process functions. */
 class ProcessExamplesTest {
     record Order(long id, String customer, long cents, Instant at) {}
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the examples in the Javadoc of {@link LocalJob}, {@link ClusterJob} and {@link JobServer}, and in docs/jobs.md.
+ * Runs the examples in the Javadoc of {@link LocalJob}, {@link ClusterJob} and {@link JobServer}, and in the manual.
  */
 @Timeout(120)
 class RunningJobsExamplesTest {

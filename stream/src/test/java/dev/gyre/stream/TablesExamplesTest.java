@@ -18,7 +18,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the examples of {@code docs/tables.md}, and those in the Javadoc of tables, joins and triggers. */
+/** Runs the examples of {@code docs/reference/tables.md}, and those in the Javadoc of tables, joins and triggers. */
 @Timeout(60)
 class TablesExamplesTest {
     record Customer(long second, String name, String city) {}

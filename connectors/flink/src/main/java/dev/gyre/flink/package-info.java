@@ -1,6 +1,6 @@
 /**
  * Runs Gyre jobs on Apache Flink. {@link dev.gyre.flink.FlinkJobs} adds a job to a Flink environment, and
- * {@link dev.gyre.flink.FlinkSavepoints} converts a job's savepoint. See {@code docs/connectors/flink.md}.
+ * {@link dev.gyre.flink.FlinkSavepoints} converts a job's savepoint. See {@code docs/reference/connectors/flink.md}.
  *
  * <pre>{@code
  * var environment = StreamExecutionEnvironment.getExecutionEnvironment();

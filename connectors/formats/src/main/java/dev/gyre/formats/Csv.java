@@ -41,7 +41,7 @@ import java.util.function.Consumer;
  * <p>Each file is in UTF-8 and starts with the header. For other sinks, {@link #line} converts a record to a row.
  *
  * <p>Instances are immutable and thread-safe; the methods that set an option return a new format. The page {@code
- * docs/connectors/formats.md} lists the supported types and the limits.
+ * docs/reference/connectors/formats.md} lists the supported types and the limits.
  *
  * @param <T> the type of the records
  */

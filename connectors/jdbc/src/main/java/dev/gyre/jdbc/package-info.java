@@ -11,7 +11,8 @@
  *
  * <p>The application provides the driver and a thread-safe {@link javax.sql.DataSource}, with or without a pool. Each
  * sink of a worker and each partition of a source uses one connection at a time, on a thread of its own, so workers do
- * not block on the database. See {@code docs/connectors/jdbc.md} and {@code docs/connectors/jdbc-sinks.md}.
+ * not block on the database. See {@code docs/reference/connectors/jdbc.md} and
+ * {@code docs/reference/connectors/jdbc-sinks.md}.
  *
  * <p>In the source's code, start with {@code RowFetcher}, which queries pages of rows, and {@code Horizon}, which
  * decides how far it may read.

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** The job at the beginning of docs/connectors/jdbc-sinks.md. */
+/** The job at the beginning of docs/reference/connectors/jdbc-sinks.md. */
 final class PaymentLoader {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -16,7 +16,8 @@
  * }</pre>
  *
  * <p>The connector uses Kafka's own client, and calls it on threads of its own so that workers do not block on brokers.
- * It uses real threads and clocks, and therefore cannot run in a simulation. See {@code docs/connectors/kafka.md}.
+ * It uses real threads and clocks, and therefore cannot run in a simulation. See
+ * {@code docs/reference/connectors/kafka.md}.
  */
 @NullMarked
 package dev.gyre.kafka;

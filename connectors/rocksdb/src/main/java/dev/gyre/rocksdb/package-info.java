@@ -1,7 +1,7 @@
 /**
  * Keyed state on a local disk. With this artifact on the class path, a job may use
  * {@link dev.gyre.stream.StateStorage#rocksDb}. The package has no API of its own; see
- * {@code docs/connectors/rocksdb.md}.
+ * {@code docs/reference/connectors/rocksdb.md}.
  *
  * <p><b>RocksDB is only a working store.</b> It has no write-ahead log, is never reopened, and is deleted when its
  * generation ends. Snapshots have the same sections as those of the heap, so stores, savepoints, upgrades and rescales

@@ -34,7 +34,7 @@ public interface NetworkHost {
     /**
      * The system property that turns the process into a training run for the JVM's ahead-of-time cache. Its value is a
      * file with sample requests, one JSON body per line. The process ignores the host's settings, runs three nodes in a
-     * temporary folder under that load for a while, and exits. See {@code docs/startup.md}.
+     * temporary folder under that load for a while, and exits. See {@code docs/reference/startup.md}.
      */
     String TRAINING_PROPERTY = "gyre.training";
 

@@ -35,8 +35,8 @@ import java.util.function.Supplier;
  *
  * <p>No list of rules can be complete, so {@link #encode} decodes each snapshot again and compares the result with the
  * state, as {@link StateImage} does. This takes time linear in the size of the state, and memory for one more copy of
- * it. {@code docs/state.md} lists what a state may contain. Thread-safe; a state must not change while it is being
- * encoded.
+ * it. {@code docs/reference/state.md} lists what a state may contain. Thread-safe; a state must not change while it is
+ * being encoded.
  *
  * @param <S> the state: a record, or a sealed interface of records
  */
@@ -119,7 +119,7 @@ public final class StateCodec<S> {
     }
 
     private String refusal(String reason) {
-        return "a snapshot cannot restore this " + type.getName() + ": " + reason + ". See docs/state.md";
+        return "a snapshot cannot restore this " + type.getName() + ": " + reason + ". See docs/reference/state.md";
     }
 
     private byte[] write(S state, Shape shape) {

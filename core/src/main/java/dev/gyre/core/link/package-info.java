@@ -6,7 +6,7 @@
  *
  * <p>{@link dev.gyre.core.link.Links} is the entry point and explains the terms. It is a deterministic state machine
  * without I/O, threads or clocks, and tolerates a network that loses, duplicates, reorders and delays frames. Its
- * caller carries out each {@link dev.gyre.core.link.Output}. The design is described in {@code docs/internals.md}.
+ * caller carries out each {@link dev.gyre.core.link.Output}. The design is described in {@code docs/design/links.md}.
  */
 @NullMarked
 package dev.gyre.core.link;

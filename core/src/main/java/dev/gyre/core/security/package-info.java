@@ -12,7 +12,7 @@
  * settings.
  *
  * <p>All three classes read their files again when these change, so certificates and tokens can be replaced without a
- * restart. The manual describes the setup in {@code docs/security.md}.
+ * restart. The manual describes the setup in {@code docs/reference/security.md}.
  */
 @NullMarked
 package dev.gyre.core.security;

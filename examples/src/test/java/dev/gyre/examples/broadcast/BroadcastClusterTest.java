@@ -63,7 +63,7 @@ final class BroadcastClusterTest {
     }
 
     /**
-     * The figures of docs/workloads.md, counted: 25 nodes, 100 operations a second, half of them reads, 20
+     * The figures of docs/reference/workloads.md, counted: 25 nodes, 100 operations a second, half of them reads, 20
      * seconds. The latency is the time from an element's broadcast until the last node has it.
      */
     @ParameterizedTest(name = "{0} ms: at most {1} messages an operation, median {2} ms, max {3} ms")

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The examples of administration in docs/simulation.md. */
+/** The examples of administration in docs/reference/simulation.md. */
 class KvAdministrationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

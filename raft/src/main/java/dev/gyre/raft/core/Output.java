@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>The host must never retry a failed write. It stops the node instead, because the content of its storage is
- * unknown. {@code docs/internals.md} gives the reasons for these rules.
+ * unknown. {@code docs/design/raft.md} gives the reasons for these rules.
  *
  * <p>An output belongs to the host once {@code step} has returned it, and the core does not change it
  * afterwards.

@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * The state that a {@link ReplicatedNode} replicates, together with the logic that serves requests. Implement it with a
  * record. The components of the record, as JSON, are the snapshot. They may be mutable collections;
- * {@code docs/state.md} lists the supported types.
+ * {@code docs/reference/state.md} lists the supported types.
  *
  * <pre>{@code
  * record Counter(AtomicLong sum) implements StateMachine<Msg> {

@@ -33,8 +33,8 @@
  * {@code NetNode.start} to run a node, or to {@code Simulation.of} or a {@code LocalHost} to test it.
  *
  * <p>Operators manage a running group through the {@link dev.gyre.raft.replicated.Admin} protocol, usually with the
- * command {@code raft-admin}; see {@code docs/operations.md}. A service that needs several groups, client sessions or
- * its own snapshot format embeds a {@link dev.gyre.raft.RaftService} instead, and keeps the administration with
- * {@link dev.gyre.raft.replicated.GroupAdmin}.
+ * command {@code raft-admin}; see {@code docs/reference/operations.md}. A service that needs several groups, client
+ * sessions or its own snapshot format embeds a {@link dev.gyre.raft.RaftService} instead, and keeps the administration
+ * with {@link dev.gyre.raft.replicated.GroupAdmin}.
  */
 package dev.gyre.raft.replicated;

@@ -108,7 +108,7 @@ public interface EntryCodec<E> {
 
     /**
      * Returns a codec that encodes a record, or the records of a sealed interface, as JSON in the same way as messages.
-     * {@code docs/state.md} lists the types that the components may have.
+     * {@code docs/reference/state.md} lists the types that the components may have.
      */
     static <E> EntryCodec<E> json(Class<E> records) {
         var json = JsonRecords.of(records);

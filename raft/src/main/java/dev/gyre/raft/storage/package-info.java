@@ -11,8 +11,8 @@
  * <p>To inspect a log without changing it, even while its node is running, use the command {@code raft-log}.
  *
  * <p>To read the implementation, start with {@link dev.gyre.raft.storage.RaftLog}, which stores the log of one group,
- * and then {@link dev.gyre.raft.storage.Journal}, which lets many groups share one fsync. {@code docs/formats.md}
- * describes the files.
+ * and then {@link dev.gyre.raft.storage.Journal}, which lets many groups share one fsync.
+ * {@code docs/design/formats.md} describes the files.
  *
  * <p>Except for {@code FolderFiles}, the package is deterministic: it does all I/O through a
  * {@link dev.gyre.core.Storage}, and has no threads, clocks or random numbers of its own.

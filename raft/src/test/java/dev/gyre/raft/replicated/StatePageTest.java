@@ -11,7 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** The code of {@code docs/state.md}. */
+/** The code of {@code docs/reference/state.md}. */
 class StatePageTest {
     record Job(String name, int priority) {}
 

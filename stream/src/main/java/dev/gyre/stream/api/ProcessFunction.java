@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * A function that processes the records of a keyed stream with any number of states and event-time timers for each key,
- * like Flink's {@code KeyedProcessFunction}. See {@code docs/process.md} for a guide.
+ * like Flink's {@code KeyedProcessFunction}. See {@code docs/reference/process.md} for a guide.
  *
  * <pre>{@code
  * static final class Total implements ProcessFunction<String, Order, Long> {

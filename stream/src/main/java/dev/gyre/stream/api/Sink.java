@@ -85,8 +85,8 @@ import java.util.Optional;
  * <p>If the destination cannot stage output, but can store a number atomically with it, a
  * {@link dev.gyre.stream.writeahead.WriteAheadWriter} delivers exactly once by keeping the records in snapshots.
  *
- * <p>Test a sink with {@link dev.gyre.stream.testing.SinkKit}. The page {@code docs/connectors/custom-sinks.md}
- * explains the example.
+ * <p>Test a sink with {@link dev.gyre.stream.testing.SinkKit}. The page
+ * {@code docs/reference/connectors/custom-sinks.md} explains the example.
  *
  * @param <T> the type of the records
  * @see dev.gyre.stream.io.Sinks

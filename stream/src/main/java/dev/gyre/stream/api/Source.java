@@ -70,7 +70,8 @@ import java.util.Optional;
  *
  * <p>A source or a partition that wraps another must forward all methods, including those that have a default.
  *
- * <p>Test a source with {@link dev.gyre.stream.testing.SourceKit}. The page {@code docs/connectors/custom.md} has more.
+ * <p>Test a source with {@link dev.gyre.stream.testing.SourceKit}. The page {@code docs/reference/connectors/custom.md}
+ * has more.
  *
  * @param <T> the type of the records
  * @see dev.gyre.stream.io.Sources

@@ -32,7 +32,7 @@ package dev.gyre.stream.codec;
  *
  * <p>Snapshots outlive versions of a program, and the job does not check the bytes of a codec. {@link #read} must
  * therefore understand everything that earlier versions of {@link #write} have produced; starting each value with a
- * version byte makes that possible. The page {@code docs/codecs.md} shows this, and codecs for JSON, Protobuf
+ * version byte makes that possible. The page {@code docs/reference/codecs.md} shows this, and codecs for JSON, Protobuf
  * and Avro.
  *
  * @param <T> the class that this codec serializes

@@ -75,7 +75,7 @@ import org.jspecify.annotations.Nullable;
  * <p>An enum may gain constants and reorder them. A record may gain components at its end, and a bean may gain fields,
  * if they are {@code Optional} or annotated {@code Nullable}; in older values they are empty or null. If the record is
  * a key, its state is re-keyed at the next start. Other changes are rejected with a {@link CodecException} when an old
- * value is read. See {@code docs/codecs.md}.
+ * value is read. See {@code docs/reference/codecs.md}.
  */
 public final class Types {
     /** Serialized like a registered record, under a name that leaves {@code Change} free for an application's class. */

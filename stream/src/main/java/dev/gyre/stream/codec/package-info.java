@@ -12,8 +12,8 @@
  * for the engine and its connectors and remain compatible, but applications do not need them.
  *
  * <p>The set of types is closed. Serialized values name their type, but the name is only looked up among the registered
- * types, so no class is ever loaded because of the bytes. See {@code docs/codecs.md} for a guide, and
- * {@code docs/formats.md} for the byte layout.
+ * types, so no class is ever loaded because of the bytes. See {@code docs/reference/codecs.md} for a guide, and
+ * {@code docs/design/formats.md} for the byte layout.
  */
 @NullMarked
 package dev.gyre.stream.codec;

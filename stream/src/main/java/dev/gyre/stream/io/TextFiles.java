@@ -60,7 +60,8 @@ import java.util.Optional;
  * <p>The sinks write each record as {@link String#valueOf(Object)} in UTF-8, followed by {@code \n}. Line breaks within
  * a record are not escaped. For a job that keeps running, {@link FileSink} writes fewer and larger files.
  *
- * <p>The pages {@code files.md} and {@code file-sinks.md} in {@code docs/connectors} have further details and limits.
+ * <p>The pages {@code files.md} and {@code file-sinks.md} in {@code docs/reference/connectors} have further details and
+ * limits.
  */
 public final class TextFiles implements Source<String> {
     /**

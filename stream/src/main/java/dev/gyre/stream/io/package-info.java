@@ -13,6 +13,6 @@
  *
  * <p>The file source and sinks perform blocking I/O on the worker's thread. They read a block at a time, buffer their
  * writes, and fsync once for each snapshot. The pages {@code files.md} and {@code file-sinks.md} in
- * {@code docs/connectors} describe their guarantees and limits.
+ * {@code docs/reference/connectors} describe their guarantees and limits.
  */
 package dev.gyre.stream.io;

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * <p>A small object is stored by one log entry. A larger one is uploaded in chunks, and becomes visible when the entry
  * that seals it is applied. An object that would exceed the {@linkplain Settings#maxBytes() size limit} is rejected
  * with {@link ErrorCode#TEMPORARILY_UNAVAILABLE} before its chunks are sent. Reads are linearizable, and are served
- * from the local replica. See {@code docs/internals.md} for the design.
+ * from the local replica. See {@code docs/design/coordinator.md} for the design.
  *
  * <p>An upload that fails, or whose outcome is unknown, is removed by a later entry. If the uploading node has crashed,
  * the leader proposes that entry.

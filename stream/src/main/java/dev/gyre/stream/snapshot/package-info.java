@@ -17,8 +17,8 @@
  *
  * <p>All stores implement {@link SnapshotStore}, which holds named, immutable objects. For each snapshot, every worker
  * writes one object, called its {@linkplain SnapshotPart part}, which has one {@linkplain Section section} for each
- * operator and key group. See {@code docs/formats.md} for the byte layout, and {@code docs/internals.md} for the
- * replicated store.
+ * operator and key group. See {@code docs/design/formats.md} for the byte layout, and {@code docs/design/dataflow.md}
+ * for the replicated store.
  */
 @NullMarked
 package dev.gyre.stream.snapshot;

@@ -23,7 +23,7 @@ import java.util.PriorityQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of docs/codecs.md and of this package's Javadoc. */
+/** Runs the examples of docs/reference/codecs.md and of this package's Javadoc. */
 class CodecExamplesTest {
     record Totals(long orders, long cents) {}
 

@@ -26,7 +26,7 @@ import org.apache.avro.message.BinaryMessageDecoder;
 import org.apache.avro.message.BinaryMessageEncoder;
 import org.junit.jupiter.api.Test;
 
-/** Tests codecs for class hierarchies, including the examples for Protobuf and Avro in docs/codecs.md. */
+/** Tests codecs for class hierarchies, including the examples for Protobuf and Avro in docs/reference/codecs.md. */
 class HierarchyCodecsTest {
     static final class ProtobufCodec implements Codec<Message> {
         private final Map<String, Message> prototypes = new HashMap<>();

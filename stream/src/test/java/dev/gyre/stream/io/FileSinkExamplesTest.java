@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the job of docs/connectors/file-sinks.md. */
+/** Runs the job of docs/reference/connectors/file-sinks.md. */
 @Timeout(120)
 class FileSinkExamplesTest {
     record Request(String path, int status) {}

@@ -18,7 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of docs/connectors/files.md and of this package's Javadoc. */
+/** Runs the examples of docs/reference/connectors/files.md and of this package's Javadoc. */
 class IoExamplesTest {
     @TempDir
     private Path folder = Path.of("");

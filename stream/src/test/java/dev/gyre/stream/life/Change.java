@@ -4,8 +4,8 @@ import dev.gyre.stream.life.Version.Setting;
 import java.util.function.UnaryOperator;
 
 /**
- * A change of the program, with the answer that the tables in {@code docs/formats.md} give for it. To add one, add a
- * constant here and a {@link Setting} that {@link ReadingsJob} reads.
+ * A change of the program, with the answer that the tables in {@code docs/reference/compatibility.md} give for it. To
+ * add one, add a constant here and a {@link Setting} that {@link ReadingsJob} reads.
  */
 enum Change {
     KEY_GROUPS(Rule.FORBIDDEN, version -> version.rotate(Setting.KEY_GROUPS)),

@@ -19,7 +19,10 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of docs/connectors/custom.md, and those in the Javadoc of sources, sinks and the test kits. */
+/**
+ * Runs the examples of docs/reference/connectors/custom.md, and those in the Javadoc of sources, sinks and the test
+ * kits.
+ */
 class ConnectorExamplesTest {
     interface Journal {
         List<String> shards();

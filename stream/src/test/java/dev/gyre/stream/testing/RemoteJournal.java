@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** The client of an imaginary system, which docs/connectors/custom.md connects to a job. */
+/** The client of an imaginary system, which docs/reference/connectors/custom.md connects to a job. */
 interface RemoteJournal {
     // A shard that is created again has another id. The end is the number of its entries.
     record Page(String shardId, List<String> entries, long end) {}

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The example of docs/connectors/custom.md: a source of the numbers in a {@link RemoteJournal}. */
+/** The example of docs/reference/connectors/custom.md: a source of the numbers in a {@link RemoteJournal}. */
 record RemoteSource(RemoteJournal journal, List<String> shards, ReadAhead readAhead) implements Source<Long> {
     @Override
     public List<String> partitions() {

@@ -16,7 +16,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 
-/** The example of docs/connectors/custom.md: the reader of one shard of a {@link RemoteSource}. */
+/** The example of docs/reference/connectors/custom.md: the reader of one shard of a {@link RemoteSource}. */
 final class ShardReader implements Source.Partition<Long> {
     private static final Duration PAUSE = Duration.ofMillis(10);
 

@@ -19,7 +19,9 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the background source of docs/connectors/custom.md in jobs, and the examples of {@code Flow.onError}. */
+/**
+ * Runs the background source of docs/reference/connectors/custom.md in jobs, and the examples of {@code Flow.onError}.
+ */
 @Timeout(60)
 class SourceExamplesTest {
     private final FakeJournal journal = new FakeJournal().create("a", "1", "two", "3");

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** The write-ahead sink of docs/connectors/custom-sinks.md. */
+/** The write-ahead sink of docs/reference/connectors/custom-sinks.md. */
 record LineSink(LineStore store, WriteAheadOptions<String> options) implements Sink<String> {
     @Override
     public Writer<String> open(Context context) {

@@ -14,7 +14,10 @@ import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftService;
 import java.nio.charset.StandardCharsets;
 
-/** The counter of {@code docs/raft.md} with all its defaults. It counts commands and keeps a checksum of them. */
+/**
+ * The counter of {@code docs/guide/embed-raft.md} with all its defaults. It counts commands and keeps a checksum of
+ * them.
+ */
 public final class CounterNode implements Service<CounterNode.Msg, RaftEvent<CounterNode.Op>> {
     /** The protocol with the clients. */
     public sealed interface Msg {

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.spi.ToolProvider;
 
 /**
- * Three {@link CounterNode}s that are started as {@code docs/startup.md} recommends, with the JVM options for servers
- * and a trained AOT cache. They are called through a {@code NetClient}.
+ * Three {@link CounterNode}s that are started as {@code docs/guide/fast-start.md} recommends, with the JVM options for
+ * servers and a trained AOT cache. They are called through a {@code NetClient}.
  *
  * @param jars the class path of the servers
  * @param cache the path of the AOT cache
