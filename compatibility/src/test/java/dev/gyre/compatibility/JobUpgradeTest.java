@@ -119,8 +119,7 @@ class JobUpgradeTest {
         }
     }
 
-    private static JsonNode awaitStatus(
-            StdioCluster cluster, String node, String goal, Predicate<JsonNode> condition) {
+    private static JsonNode awaitStatus(StdioCluster cluster, String node, String goal, Predicate<JsonNode> condition) {
         return cluster.monitor()
                 .until(
                         goal,

@@ -205,8 +205,7 @@ final class KvCluster implements AutoCloseable {
 
     /** Repeats an idempotent request while the node has no leader or does not answer, and returns the reply. */
     JsonNode callUntilAnswered(String node, ObjectNode body) {
-        var reply = monitor
-                .until(node + " answers " + body.path("type"), () -> call(node, body), KvCluster::isFinal)
+        var reply = monitor.until(node + " answers " + body.path("type"), () -> call(node, body), KvCluster::isFinal)
                 .orElseThrow();
         if (reply.has("code")) {
             throw new IllegalStateException(
@@ -227,7 +226,9 @@ final class KvCluster implements AutoCloseable {
     }
 
     String get(String node, String key) {
-        return callUntilAnswered(node, request("get").put("key", key)).path("value").asText();
+        return callUntilAnswered(node, request("get").put("key", key))
+                .path("value")
+                .asText();
     }
 
     /** Returns the members as a node knows them. */

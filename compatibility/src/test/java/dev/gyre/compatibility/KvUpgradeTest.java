@@ -42,9 +42,7 @@ class KvUpgradeTest {
     }
 
     static List<Release> earlierReleasesWithKv() {
-        return releasesWithKv().stream()
-                .filter(Release.earlier()::contains)
-                .toList();
+        return releasesWithKv().stream().filter(Release.earlier()::contains).toList();
     }
 
     static List<Release> releasesWithKv() {

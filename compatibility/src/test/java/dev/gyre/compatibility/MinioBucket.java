@@ -81,7 +81,8 @@ final class MinioBucket implements AutoCloseable {
 
     /** Copies each object to the file below {@code folder} that its key names. */
     void download(Path folder) throws IOException {
-        for (var object : client.listObjectsV2(request -> request.bucket(BUCKET)).contents()) {
+        for (var object :
+                client.listObjectsV2(request -> request.bucket(BUCKET)).contents()) {
             var file = folder.resolve(object.key());
             Files.createDirectories(file.getParent());
             client.getObject(request -> request.bucket(BUCKET).key(object.key()), file);

@@ -97,9 +97,7 @@ final class StdioCluster implements AutoCloseable {
 
     /** Stops a node, and starts it again on the current code. It is then disconnected. */
     void upgrade(String id) throws Exception {
-        assertThat(stop(id))
-                .as(() -> "the exit code of " + id + monitor.logs())
-                .isEqualTo(0);
+        assertThat(stop(id)).as(() -> "the exit code of " + id + monitor.logs()).isEqualTo(0);
         disconnect(id);
         start(id, current);
     }

@@ -57,7 +57,8 @@ public final class MakeConnectorRelease {
             try {
                 var job = onFlink.start(flink, SavepointRestoreSettings.none());
                 awaitOutput();
-                // The table has one partition, so one of its two subtasks finishes. Flink declines a savepoint meanwhile.
+                // The table has one partition, so one of its two subtasks finishes. Flink declines a savepoint
+                // meanwhile.
                 await().atMost(Duration.ofMinutes(2)).until(() -> hasFinishedSubtask(flink, job));
                 var savepoint =
                         flink.stopWithSavepoint(job, scratch.toUri().toString(), false, SavepointFormatType.CANONICAL);

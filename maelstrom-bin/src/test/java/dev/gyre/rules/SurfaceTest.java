@@ -204,7 +204,12 @@ class SurfaceTest {
         var file = Project.file(block.group(1) != null ? block.group(1) : block.group(2));
         var source = Files.exists(file) ? Files.readString(file) : block.group(3);
         var code = COMMENT_OR_STRING.matcher(block.group(3)).replaceAll("");
-        return TYPE_NAME.matcher(code).results().map(MatchResult::group).distinct().map(name -> resolve(name, source));
+        return TYPE_NAME
+                .matcher(code)
+                .results()
+                .map(MatchResult::group)
+                .distinct()
+                .map(name -> resolve(name, source));
     }
 
     @Test
@@ -215,7 +220,9 @@ class SurfaceTest {
         for (var page : manual()) {
             for (var block : CODE.matcher(Files.readString(page)).results().toList()) {
                 blocks++;
-                unsupported(Project.name(page), typesIn(block).filter(classes::contain).map(classes::get))
+                unsupported(
+                                Project.name(page),
+                                typesIn(block).filter(classes::contain).map(classes::get))
                         .forEach(faults::add);
             }
         }

@@ -35,18 +35,22 @@ final class ServiceScenarios {
             RaftOptions.of(HostValue.BINARY).proposals(new RaftOptions.Proposing(Duration.ofSeconds(10), 100, true));
 
     private static final Map<String, Runnable> ALL = new TreeMap<>(Map.of(
-            "a restarted leader reports no failure of a proposal that it accepted", ServiceScenarios::copyAfterARestart,
-            "a follower learns that its forwarded proposals are lost", ServiceScenarios::lostAfterForwarding,
-            "a follower learns that it forwarded to a crashed leader", ServiceScenarios::leaderCrashed,
-            "a restored state is delivered before later entries", ServiceScenarios::restoredBeforeEntries,
+            "a restarted leader reports no failure of a proposal that it accepted",
+            ServiceScenarios::copyAfterARestart,
+            "a follower learns that its forwarded proposals are lost",
+            ServiceScenarios::lostAfterForwarding,
+            "a follower learns that it forwarded to a crashed leader",
+            ServiceScenarios::leaderCrashed,
+            "a restored state is delivered before later entries",
+            ServiceScenarios::restoredBeforeEntries,
             "two groups of one name are not mixed",
-                    () -> new IdentityTest().foundAgainWithoutOneNode(),
+            () -> new IdentityTest().foundAgainWithoutOneNode(),
             "a node without its log elects no candidate that lacks entries it acknowledged",
-                    () -> new IdentityTest().loseAnAcknowledgedEntry(),
+            () -> new IdentityTest().loseAnAcknowledgedEntry(),
             "a node without its log waits for all other voters",
-                    () -> new IdentityTest().loseALogWhileAVoterIsDown(),
+            () -> new IdentityTest().loseALogWhileAVoterIsDown(),
             "nodes without logs do not account for each other",
-                    () -> new IdentityTest().loseTheLogsOfAMajority()));
+            () -> new IdentityTest().loseTheLogsOfAMajority()));
 
     private ServiceScenarios() {}
 

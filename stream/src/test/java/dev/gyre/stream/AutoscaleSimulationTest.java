@@ -43,26 +43,23 @@ class AutoscaleSimulationTest {
     @Test
     void jobSettlesWithinThreeRescalesWhenItsLoadRisesFourfoldAndWhenItFalls() {
         SEEDS.forEachInParallel(seed -> {
-                    var cluster = new LoadedCluster(
-                            1,
-                            Optional.of(SETTINGS),
-                            AutoscaleSimulationTest::fourfoldPeak,
-                            fourfoldPeak(END * SECOND));
-                    var at = new TreeMap<Integer, JobMetrics>();
-                    cluster.run(seed, 6, Duration.ofSeconds(END + 10), run -> {
-                        for (int second : List.of(RISE, FALL - SETTLED, FALL, END - SETTLED, END)) {
-                            run.after(Duration.ofSeconds(second), () -> at.put(second, cluster.metricsAt("n5")));
-                        }
-                    });
+            var cluster = new LoadedCluster(
+                    1, Optional.of(SETTINGS), AutoscaleSimulationTest::fourfoldPeak, fourfoldPeak(END * SECOND));
+            var at = new TreeMap<Integer, JobMetrics>();
+            cluster.run(seed, 6, Duration.ofSeconds(END + 10), run -> {
+                for (int second : List.of(RISE, FALL - SETTLED, FALL, END - SETTLED, END)) {
+                    run.after(Duration.ofSeconds(second), () -> at.put(second, cluster.metricsAt("n5")));
+                }
+            });
 
-                    assertThat(at.get(RISE).rescales()).isZero();
-                    assertSettled(at.get(RISE), at.get(FALL - SETTLED), at.get(FALL));
-                    assertThat(at.get(FALL).parallelism()).isBetween(3, 5);
-                    assertSettled(at.get(FALL), at.get(END - SETTLED), at.get(END));
-                    assertThat(at.get(END).parallelism()).isEqualTo(1);
-                    assertThat(at.get(END).recoveries()).isZero();
-                    cluster.assertExactOutput();
-                });
+            assertThat(at.get(RISE).rescales()).isZero();
+            assertSettled(at.get(RISE), at.get(FALL - SETTLED), at.get(FALL));
+            assertThat(at.get(FALL).parallelism()).isBetween(3, 5);
+            assertSettled(at.get(FALL), at.get(END - SETTLED), at.get(END));
+            assertThat(at.get(END).parallelism()).isEqualTo(1);
+            assertThat(at.get(END).recoveries()).isZero();
+            cluster.assertExactOutput();
+        });
     }
 
     private static void assertSettled(JobMetrics start, JobMetrics settled, JobMetrics end) {

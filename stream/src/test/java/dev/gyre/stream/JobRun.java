@@ -50,7 +50,6 @@ final class JobRun {
     private static final ReplicatedSnapshots.Settings STORE =
             new ReplicatedSnapshots.Settings(400_000, 500, 4, Duration.ofMillis(1500));
 
-
     private static final Duration CHAOS = Duration.ofSeconds(12);
     private static final Duration SETTLE = Duration.ofSeconds(20);
 

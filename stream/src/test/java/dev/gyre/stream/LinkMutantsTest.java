@@ -10,7 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the simulation of core's links detects planted bugs. It lives here because {@link MutantList} does. */
 class LinkMutantsTest {
-    private static final MutantList MUTANTS = new MutantList(MutantCompiler.ofCore("link"), "LinkRun#check", 500, Mutant.table("""
+    private static final MutantList MUTANTS =
+            new MutantList(MutantCompiler.ofCore("link"), "LinkRun#check", 500, Mutant.table("""
             24 ¦ OutLink               ¦ nextToSend = next;                                             ¦
             8  ¦ OutLink               ¦ `                outbox.restarted(itsIncarnation);`            ¦
             8  ¦ CreditSendWindow      ¦ lostEpoch = Math.max(lostEpoch, highestEpoch);                 ¦

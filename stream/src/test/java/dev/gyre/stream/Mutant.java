@@ -27,7 +27,8 @@ public record Mutant(long seed, String name, String file, String code, String bu
                 .map(cell -> cell.strip().replace("`", ""))
                 .toList();
         if (cells.size() != 4) {
-            throw new IllegalArgumentException("a mutant needs four cells, but this row has " + cells.size() + ": " + row);
+            throw new IllegalArgumentException(
+                    "a mutant needs four cells, but this row has " + cells.size() + ": " + row);
         }
         var file = cells.get(1);
         var code = cells.get(2);

@@ -46,7 +46,8 @@ final class MutantCompiler {
         if (!Files.isDirectory(tests)) {
             throw new AssertionError("the tests of core are not compiled, in " + tests + ": build it too, with -am");
         }
-        return new MutantCompiler("core", "dev.gyre.core." + name + ".", List.of(location(NodeContext.class), url(tests)));
+        return new MutantCompiler(
+                "core", "dev.gyre.core." + name + ".", List.of(location(NodeContext.class), url(tests)));
     }
 
     private static URL location(Class<?> type) {

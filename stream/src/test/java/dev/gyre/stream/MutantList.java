@@ -77,7 +77,8 @@ public final class MutantList {
     private void assertDetected(Mutant mutant, Path folder) throws IOException, ReflectiveOperationException {
         var others = LongStream.rangeClosed(1, maxSeed).filter(seed -> seed != mutant.seed());
         try (var loader = compiler.compile(mutant, folder)) {
-            for (long seed : LongStream.concat(LongStream.of(mutant.seed()), others).toArray()) {
+            for (long seed :
+                    LongStream.concat(LongStream.of(mutant.seed()), others).toArray()) {
                 if (loader.failure(simulation, seed).isPresent()) {
                     if (seed != mutant.seed()) {
                         System.out.printf(

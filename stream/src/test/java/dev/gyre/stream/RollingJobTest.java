@@ -215,8 +215,9 @@ class RollingJobTest {
 
     @Test
     void consumerGetsEachRecordOnceThroughKillsAndRescales() {
-        Seeds.of(2, 500).forEach(seed -> assertThat(consumeThroughFaults(folder.resolve("seed " + seed), seed))
-                .isEqualTo(range(PACED.count())));
+        Seeds.of(2, 500)
+                .forEach(seed -> assertThat(consumeThroughFaults(folder.resolve("seed " + seed), seed))
+                        .isEqualTo(range(PACED.count())));
     }
 
     /** Returns the sorted numbers of a consumer that removes each file, while nodes are killed, paused and cut off. */

@@ -95,13 +95,12 @@ final class StreamMutants {
     static final MutantList INTAKES = MutantList.of(
             "exchange.IntakeRun#check",
             2000,
-            List.of(
-                    new Mutant(
-                            3,
-                            "an input that has ended still counts for the watermark",
-                            "exchange/InputChannel",
-                            "&& !isJoining && !isAtEnd();",
-                            "&& !isJoining;")));
+            List.of(new Mutant(
+                    3,
+                    "an input that has ended still counts for the watermark",
+                    "exchange/InputChannel",
+                    "&& !isJoining && !isAtEnd();",
+                    "&& !isJoining;")));
 
     /** Bugs detected at a single intake, when a slow channel delivers the messages of a rescale late. */
     static final MutantList INTAKE_RESCALES = MutantList.of(
@@ -222,7 +221,7 @@ final class StreamMutants {
                             "checkpoint/SnapshotParts",
                             "store.put(object, rest)",
                             "dev.gyre.core.Promise.of((dev.gyre.core.Outcome<dev.gyre.stream.snapshot.SnapshotStore.Stored>) new dev.gyre.core.Outcome.Ok<>("
-                            + "new dev.gyre.stream.snapshot.SnapshotStore.Stored(object, 100L)))"),
+                                    + "new dev.gyre.stream.snapshot.SnapshotStore.Stored(object, 100L)))"),
                     new Mutant(
                             1,
                             "the prepared output of a leaving worker is dropped",
@@ -306,13 +305,12 @@ final class StreamMutants {
     static final MutantList PIECES = MutantList.of(
             "JobRun#checkInPieces",
             30,
-            List.of(
-                    new Mutant(
-                            1,
-                            "pieces are joined in the wrong order",
-                            "transport/FrameReassembler",
-                            "partial.bytes.forEach(",
-                            "partial.bytes.reversed().forEach(")));
+            List.of(new Mutant(
+                    1,
+                    "pieces are joined in the wrong order",
+                    "transport/FrameReassembler",
+                    "partial.bytes.forEach(",
+                    "partial.bytes.reversed().forEach(")));
 
     /** Bugs detected by jobs that store their snapshots in their own Raft logs. */
     static final MutantList STORES = MutantList.of(

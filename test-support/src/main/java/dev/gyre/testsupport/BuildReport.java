@@ -49,7 +49,8 @@ public record BuildReport(List<ClassResult> results) {
         results.stream()
                 .sorted(Comparator.comparingDouble(ClassResult::seconds).reversed())
                 .limit(SLOWEST_CLASSES)
-                .forEach(result -> lines.add(String.format(Locale.ROOT, "%7.1f s  %s", result.seconds(), result.name())));
+                .forEach(result ->
+                        lines.add(String.format(Locale.ROOT, "%7.1f s  %s", result.seconds(), result.name())));
         skips().stream()
                 .collect(groupingBy(Skip::reason, TreeMap::new, groupingBy(Skip::testClass, TreeMap::new, counting())))
                 .forEach((reason, classes) -> {

@@ -32,9 +32,10 @@ public record ClassResult(String name, double seconds, int tests, List<Skip> ski
         try (var files = Files.find(
                 checkout,
                 REPORT_DEPTH,
-                (file, attributes) -> file.endsWith(Path.of("target", "surefire-reports").resolve(file.getFileName()))
-                        && file.getFileName().toString().matches("TEST-.*\\.xml")
-                        && !attributes.lastModifiedTime().toInstant().isBefore(buildStart))) {
+                (file, attributes) ->
+                        file.endsWith(Path.of("target", "surefire-reports").resolve(file.getFileName()))
+                                && file.getFileName().toString().matches("TEST-.*\\.xml")
+                                && !attributes.lastModifiedTime().toInstant().isBefore(buildStart))) {
             for (var file : files.sorted().toList()) {
                 results.add(read(file));
             }

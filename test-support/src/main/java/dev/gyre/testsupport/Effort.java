@@ -25,7 +25,8 @@ public final class Effort {
 
     static int scale(int quick, int full, String effort) {
         if (quick < 1 || full < quick) {
-            throw new IllegalArgumentException("sizes must satisfy 1 <= quick <= full, but are " + quick + " and " + full);
+            throw new IllegalArgumentException(
+                    "sizes must satisfy 1 <= quick <= full, but are " + quick + " and " + full);
         }
         if (effort.equals(FULL)) {
             return full;

@@ -70,7 +70,8 @@ public final class Seeds {
     public Seeds pinned(long... onceFailed) {
         return isSelected
                 ? this
-                : new Seeds(first, count, false, Arrays.stream(onceFailed).boxed().toList());
+                : new Seeds(
+                        first, count, false, Arrays.stream(onceFailed).boxed().toList());
     }
 
     /** Returns the first of the consecutive seeds. */

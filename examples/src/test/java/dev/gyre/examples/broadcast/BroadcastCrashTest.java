@@ -52,7 +52,8 @@ final class BroadcastCrashTest {
 
     @Test
     void nothingAcknowledgedIsLostThoughNodesCrashAndDisksFail() {
-        cluster(node -> new BroadcastNode(node, STAR)).sweep(SEEDS.first(), SEEDS.count(), BroadcastCrashTest::everyNodeHasAllInTheEnd);
+        cluster(node -> new BroadcastNode(node, STAR))
+                .sweep(SEEDS.first(), SEEDS.count(), BroadcastCrashTest::everyNodeHasAllInTheEnd);
     }
 
     @Test

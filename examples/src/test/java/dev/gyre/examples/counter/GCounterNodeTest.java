@@ -128,7 +128,9 @@ final class GCounterNodeTest {
 
     @Test
     void everythingIsCountedUnderEveryFaultButCrashes() {
-        cluster().faults(FaultKind.WITHOUT_CRASHES).sweep(SEEDS.first(), SEEDS.count(), GCounterNodeTest::everythingIsCounted);
+        cluster()
+                .faults(FaultKind.WITHOUT_CRASHES)
+                .sweep(SEEDS.first(), SEEDS.count(), GCounterNodeTest::everythingIsCounted);
     }
 
     @Test

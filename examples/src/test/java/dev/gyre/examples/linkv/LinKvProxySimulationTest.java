@@ -36,7 +36,9 @@ final class LinKvProxySimulationTest {
 
     @Test
     void keysAreLinearizableWhenRepliesComeTooLate() {
-        cluster().latency(Latency.exponential(Duration.ofMillis(300))).sweep(SEEDS.first(), SEEDS.count(), KvScenario::keysAreLinearizable);
+        cluster()
+                .latency(Latency.exponential(Duration.ofMillis(300)))
+                .sweep(SEEDS.first(), SEEDS.count(), KvScenario::keysAreLinearizable);
     }
 
     @Test

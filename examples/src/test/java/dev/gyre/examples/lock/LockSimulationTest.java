@@ -38,7 +38,9 @@ final class LockSimulationTest {
 
     @Test
     void lockHasOneHolderAtATimeWhenRepliesComeTooLate() {
-        cluster().latency(Latency.exponential(Duration.ofMillis(300))).sweep(SEEDS.first(), SEEDS.count(), LockScenario::oneHolderAtATime);
+        cluster()
+                .latency(Latency.exponential(Duration.ofMillis(300)))
+                .sweep(SEEDS.first(), SEEDS.count(), LockScenario::oneHolderAtATime);
     }
 
     @Test

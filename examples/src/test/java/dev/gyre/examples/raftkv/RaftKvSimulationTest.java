@@ -25,6 +25,8 @@ final class RaftKvSimulationTest {
 
     @Test
     void keysAreLinearizableWhenRepliesComeTooLate() {
-        cluster().latency(Latency.exponential(Duration.ofMillis(100))).sweep(SEEDS.first(), SEEDS.count(), KvScenario::keysAreLinearizable);
+        cluster()
+                .latency(Latency.exponential(Duration.ofMillis(100)))
+                .sweep(SEEDS.first(), SEEDS.count(), KvScenario::keysAreLinearizable);
     }
 }

@@ -25,6 +25,8 @@ final class RaftLockSimulationTest {
 
     @Test
     void lockHasOneHolderAtATimeWhenRepliesComeTooLate() {
-        cluster().latency(Latency.exponential(Duration.ofMillis(100))).sweep(SEEDS.first(), SEEDS.count(), LockScenario::oneHolderAtATime);
+        cluster()
+                .latency(Latency.exponential(Duration.ofMillis(100)))
+                .sweep(SEEDS.first(), SEEDS.count(), LockScenario::oneHolderAtATime);
     }
 }

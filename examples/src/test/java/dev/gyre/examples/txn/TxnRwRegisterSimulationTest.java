@@ -111,7 +111,9 @@ final class TxnRwRegisterSimulationTest {
 
     @Test
     void replicasAreReadCommittedAndAgreeInTheEnd() {
-        cluster().faults(FaultKind.WITHOUT_CRASHES).sweep(SEEDS.first(), SEEDS.count(), TxnRwRegisterSimulationTest::committedAloneIsRead);
+        cluster()
+                .faults(FaultKind.WITHOUT_CRASHES)
+                .sweep(SEEDS.first(), SEEDS.count(), TxnRwRegisterSimulationTest::committedAloneIsRead);
         cluster().faults(FaultKind.WITHOUT_CRASHES).verify(51, TxnRwRegisterSimulationTest::committedAloneIsRead);
     }
 

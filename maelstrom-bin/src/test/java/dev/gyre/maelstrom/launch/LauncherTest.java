@@ -143,7 +143,9 @@ class LauncherTest extends LaunchFixture {
         }
 
         assertThat(logged()).filteredOn(it -> it.startsWith("maven")).hasSize(1);
-        assertThat(recordings()).as("class caches, which other programs do not wait for").isEqualTo(1);
+        assertThat(recordings())
+                .as("class caches, which other programs do not wait for")
+                .isEqualTo(1);
         assertThat(logged())
                 .filteredOn(it -> it.startsWith("started"))
                 .hasSize(4)

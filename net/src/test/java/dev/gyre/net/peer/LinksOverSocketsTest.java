@@ -175,7 +175,10 @@ class LinksOverSocketsTest {
         try (var threads = Executors.newCachedThreadPool()) {
             IntStream.range(0, pairs)
                     .mapToObj(pair -> CompletableFuture.runAsync(
-                            () -> cut(seeds.stream().filter(seed -> seed % pairs == pair).toArray()), threads))
+                            () -> cut(seeds.stream()
+                                    .filter(seed -> seed % pairs == pair)
+                                    .toArray()),
+                            threads))
                     .toList()
                     .forEach(CompletableFuture::join);
         }

@@ -122,9 +122,8 @@ final class SnapshotTransfer {
             answeredId = id;
             adaptTimeout();
         }
-        boolean isLost = id == RaftCore.NO_CHUNK_ID
-                ? !isProgress && unnumbered.showsLoss(offset, acknowledged)
-                : showsLoss(id);
+        boolean isLost =
+                id == RaftCore.NO_CHUNK_ID ? !isProgress && unnumbered.showsLoss(offset, acknowledged) : showsLoss(id);
         if (isLost) {
             resumeFrom(offset);
         }

@@ -52,8 +52,7 @@ public record WireMessages<E>(String group, EntryCodec<E> codec) {
             case Message.Heartbeat<Proposal<E>> it ->
                 new RaftHeartbeat(group, term, it.commitIndex(), it.round(), id, roster);
             case Message.HeartbeatAck<Proposal<E>> it -> new RaftHeartbeatAck(group, term, it.round());
-            case Message.InstallSnapshot<Proposal<E>> it ->
-                new RaftSnapshot(group, term, it.chunk(), id, roster, null);
+            case Message.InstallSnapshot<Proposal<E>> it -> new RaftSnapshot(group, term, it.chunk(), id, roster, null);
             case Message.InstallSnapshotAck<Proposal<E>> it ->
                 new RaftSnapshotAck(group, term, it.last(), it.nextOffset(), null);
             case Message.TimeoutNow<Proposal<E>> it -> new RaftTimeoutNow(group, term);

@@ -96,7 +96,9 @@ class FarFollowerTest {
             output.send().forEach(message -> send(message, RaftCore.NO_CHUNK_ID));
             for (int i = 0; i < output.chunks().size(); i++) {
                 var chunk = output.chunks().get(i);
-                send(chunk.with(new byte[chunk.lengthBytes()]), output.chunkIds().get(i));
+                send(
+                        chunk.with(new byte[chunk.lengthBytes()]),
+                        output.chunkIds().get(i));
             }
             output.sendWhenDurable().forEach(message -> send(message, output.answeredChunkId()));
             output.write().ifPresent(write -> step(core, new Input.Persisted<>(write.token())));

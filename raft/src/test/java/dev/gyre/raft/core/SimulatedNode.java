@@ -291,7 +291,8 @@ final class SimulatedNode {
             when role == RoleName.LEADER -> cluster.elected(this);
             case Notice.SnapshotWanted(var appliedBytes) -> {
                 require(
-                        appliedBytes > cluster.plan().settings(priority).compaction().snapshotAfterBytes(),
+                        appliedBytes
+                                > cluster.plan().settings(priority).compaction().snapshotAfterBytes(),
                         id + " asks for a snapshot after applying only " + appliedBytes + " bytes");
                 later(cluster.random().nextLong(50 * Plan.MILLI), this::takeSnapshot);
             }

@@ -8,8 +8,14 @@ import java.util.List;
 public final class SessionMutants {
     private static final List<Mutant> ALL = List.of(
             replace("Sessions", "if (known != null)", "if (known != null && request.acknowledged() > 0)"),
-            replace("Sessions", "return new SessionOutcome.Forgotten<>();", "return new SessionOutcome.Full<>(session.acknowledged());"),
-            replace("Sessions", "request.sequence() <= session.acknowledged()", "request.sequence() < session.acknowledged()"),
+            replace(
+                    "Sessions",
+                    "return new SessionOutcome.Forgotten<>();",
+                    "return new SessionOutcome.Full<>(session.acknowledged());"),
+            replace(
+                    "Sessions",
+                    "request.sequence() <= session.acknowledged()",
+                    "request.sequence() < session.acknowledged()"),
             replace("Sessions", "session.acknowledge(request.acknowledged());", ""),
             replace("Sessions", "timeNanos = Math.max(timeNanos, newTimeNanos)", "timeNanos = newTimeNanos"),
             replace("Sessions", "use(request.session(), session);", ""),
@@ -17,15 +23,24 @@ public final class SessionMutants {
             replace("Sessions", "session.use(timeNanos);", ""),
             replace("Sessions", "use(session, found);", ""),
             replace("Sessions", "> settings.idleTimeoutNanos()", ">= settings.idleTimeoutNanos()"),
-            replace("Sessions", "sessions.size() > settings.maxSessions()", "sessions.size() >= settings.maxSessions()"),
-            replace("Sessions", "sessions.size() >= settings.maxSessions()", "sessions.size() > settings.maxSessions()"),
+            replace(
+                    "Sessions",
+                    "sessions.size() > settings.maxSessions()",
+                    "sessions.size() >= settings.maxSessions()"),
+            replace(
+                    "Sessions",
+                    "sessions.size() >= settings.maxSessions()",
+                    "sessions.size() > settings.maxSessions()"),
             replace("Sessions", "new ClientSession(timeNanos, 0)", "new ClientSession(0, 0)"),
             replace("ClientSession", "if (upTo > acknowledged)", "if (upTo != acknowledged)"),
             replace("ClientSession", "headMap(upTo + 1)", "headMap(upTo)"),
             replace("ClientSession", "seen.clear();", ""),
             replace("ClientSession", "answerBytes -= answer.length", "answerBytes -= 0"),
             replace("ClientSession", "<= settings.window()", "< settings.window()"),
-            replace("ClientSession", "answerBytes < settings.maxAnswerBytes()", "answerBytes <= settings.maxAnswerBytes()"),
+            replace(
+                    "ClientSession",
+                    "answerBytes < settings.maxAnswerBytes()",
+                    "answerBytes <= settings.maxAnswerBytes()"),
             replace("SessionSnapshotFormat", "putLong(session.lastUsedNanos())", "putLong(stored.timeNanos)"),
             replace("SessionSnapshotFormat", "putLong(session.acknowledged())", "putLong(0)"),
             replace("SessionSnapshotFormat", ".putLong(stored.lastRegistered)", ".putLong(stored.timeNanos)"));

@@ -74,7 +74,9 @@ class RaftWireTest {
             assertThat(received.group()).isEqualTo("g");
             assertThat(wire.toCore("n0", "n1", received)).isEqualTo(message);
             var passedOn = (RaftWire.OfGroup) overTheWire(received);
-            assertThat(wire.toCore("n0", "n1", passedOn)).as("passed on without being read").isEqualTo(message);
+            assertThat(wire.toCore("n0", "n1", passedOn))
+                    .as("passed on without being read")
+                    .isEqualTo(message);
         }
         var proposals = List.of(new Proposal<>("n0", 1L << 51, value, codec.encode(value)));
         var forward = (RaftForward) overTheWire(new RaftForward("g", 4, 1L << 52, Forwarded.of(proposals, codec)));

@@ -68,7 +68,9 @@ final class IntakeRescaleRun {
         for (int i = 0; i < RESCALES; i++) {
             rescale();
             while (intake.version() < decided.version() || intake.isRescaling()) {
-                assertThat(isInTransit()).as("the rescale is stuck at %s", intake).isTrue();
+                assertThat(isInTransit())
+                        .as("the rescale is stuck at %s", intake)
+                        .isTrue();
                 step();
             }
         }

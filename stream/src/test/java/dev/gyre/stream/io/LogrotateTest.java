@@ -243,7 +243,8 @@ class LogrotateTest {
         logs.forEach(log -> text.append(log.configuration(round)));
         var configuration = Files.writeString(folder.resolve("logrotate.conf"), text);
         Files.setPosixFilePermissions(configuration, PosixFilePermissions.fromString("rw-------"));
-        return new ProcessBuilder(Program.LOGROTATE.path().toString(), "-f", "-s", folder + "/state", configuration.toString())
+        return new ProcessBuilder(
+                        Program.LOGROTATE.path().toString(), "-f", "-s", folder + "/state", configuration.toString())
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("logrotate.out").toFile())
                 .start();
