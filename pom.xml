@@ -385,7 +385,88 @@
       </build>
     </profile>
     <profile>
-      <!-- Adds Error Prone and NullAway, which make compilation about five times as slow. -->
+      <!-- If Maven runs on a JDK before 21, the code is compiled and tested with a newer one that is installed beside it. -->
+      <id>older-jdk</id>
+      <activation>
+        <jdk>(,21)</jdk>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-toolchains-plugin</artifactId>
+            <version>3.3.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>select-jdk-toolchain</goal>
+                </goals>
+              </execution>
+            </executions>
+            <configuration>
+              <version>[21,)</version>
+            </configuration>
+          </plugin>
+          <!-- Packing a modular jar runs the jar tool of Maven's own JDK, which must be able to read the module descriptor.
+               So after the module has been compiled as a whole, its descriptor is deleted and compiled again for Java 17. -->
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>drop-module-descriptor</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.outputDirectory}</directory>
+                      <includes>
+                        <include>module-info.class</include>
+                      </includes>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <fork>true</fork>
+              <compilerArgs combine.children="append">
+                <!-- The compiler exits before the optimizing JIT compiler would pay off. -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+              </compilerArgs>
+            </configuration>
+            <executions>
+              <execution>
+                <id>module-descriptor</id>
+                <phase>process-classes</phase>
+                <goals>
+                  <goal>compile</goal>
+                </goals>
+                <configuration>
+                  <release>17</release>
+                  <useIncrementalCompilation>false</useIncrementalCompilation>
+                  <includes>
+                    <include>module-info.java</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Adds Error Prone and NullAway, which make compilation several times as slow. They run inside Maven, which must
+           therefore run on JDK 21 or later. The file .mvn/jvm.config opens the compiler's packages to them. -->
       <id>strict</id>
       <build>
         <plugins>
@@ -399,16 +480,6 @@
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <!-- InvalidBlockTag does not know the Javadoc tag "hidden". -->
                 <arg>-Xplugin:ErrorProne -Xep:InvalidBlockTag:OFF -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
@@ -432,7 +503,6 @@
       <id>ci</id>
       <properties>
         <excludedGroups>soak</excludedGroups>
-        <gyre.effort>2</gyre.effort>
         <gyre.maySkip>false</gyre.maySkip>
       </properties>
     </profile>
@@ -502,7 +572,6 @@
             </execution>
           </executions>
           <configuration>
-            <fork>true</fork>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <proc>none</proc>
@@ -510,9 +579,6 @@
               <!-- Disabled because they add only noise here: lints for implicit constructors, for module edges, and for annotations without a processor. -->
               <arg>-Xlint:all,-missing-explicit-ctor,-exports,-requires-automatic,-processing</arg>
               <arg>-Werror</arg>
-              <!-- The compiler exits before the optimizing JIT compiler would pay off. -->
-              <arg>-J-XX:TieredStopAtLevel=1</arg>
-              <arg>-J-XX:+UseSerialGC</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -535,52 +601,6 @@
       </plugins>
     </pluginManagement>
     <plugins>
-      <!-- Packing a modular jar runs the jar tool of Maven's own JDK, which may be 17 and must be able to read the module
-           descriptor. So, once the module has been compiled and checked as a whole, its descriptor alone is compiled again. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>drop-module-descriptor</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.outputDirectory}</directory>
-                  <includes>
-                    <include>module-info.class</include>
-                  </includes>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>module-descriptor</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>compile</goal>
-            </goals>
-            <configuration>
-              <release>17</release>
-              <useIncrementalCompilation>false</useIncrementalCompilation>
-              <includes>
-                <include>module-info.java</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The published poms have no parent, and state the version instead of the property. -->
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -597,21 +617,6 @@
         <configuration>
           <flattenMode>ossrh</flattenMode>
           <outputDirectory>${project.build.directory}</outputDirectory>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
-        <executions>
-          <execution>
-            <goals>
-              <goal>select-jdk-toolchain</goal>
-            </goals>
-          </execution>
-        </executions>
-        <configuration>
-          <version>[21,)</version>
         </configuration>
       </plugin>
     </plugins>
