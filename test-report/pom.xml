@@ -16,6 +16,7 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <report.java>${java.home}/bin/java</report.java>
   </properties>
 
   <!-- These depend on all other modules, so a parallel build reaches this one last. -->
@@ -35,6 +36,16 @@
   </dependencies>
 
   <profiles>
+    <profile>
+      <!-- The plugin looks for a bare name in the JDK that the parent's profile has selected. -->
+      <id>older-jdk</id>
+      <activation>
+        <jdk>(,21)</jdk>
+      </activation>
+      <properties>
+        <report.java>java</report.java>
+      </properties>
+    </profile>
     <profile>
       <id>bench</id>
       <dependencies>
@@ -63,7 +74,7 @@
             </goals>
             <configuration>
               <skip>${maven.test.skip}</skip>
-              <executable>java</executable>
+              <executable>${report.java}</executable>
               <arguments>
                 <argument>-cp</argument>
                 <argument>${project.basedir}/../test-support/target/classes</argument>

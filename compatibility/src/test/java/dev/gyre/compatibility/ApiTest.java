@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.testsupport.Checkout;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
-import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ class ApiTest {
         assertCompatible(Release.last(), folder);
     }
 
-    @Slow
+    @Soak
     @Needs(Program.GIT)
     @ParameterizedTest
     @MethodSource("dev.gyre.compatibility.Release#earlier")

@@ -23,6 +23,7 @@ import dev.gyre.replica.ReplicaService;
 import dev.gyre.replica.ReplicaSpec;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.node.JobMessage;
+import dev.gyre.testsupport.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -148,6 +149,7 @@ class AccessMatrixTest {
     }
 
     @Test
+    @Slow
     void replicaAdmitsWhomTheTableSays() throws Exception {
         var factory = ReplicaService.factory(ReplicaSpec.of(Sum.class, Sum::new));
         assertThat(observe(ReplicaProtocol.class, factory, "raft"))
@@ -165,6 +167,7 @@ class AccessMatrixTest {
     }
 
     @Test
+    @Slow
     void clusterJobAdmitsWhomTheTableSays() throws Exception {
         assertThat(observe(StreamCountNode.Msg.class, StreamCountNode::new, "job"))
                 .isEqualTo(table(List.of(RAFT, CLUSTER_JOB, STREAM_COUNT)));

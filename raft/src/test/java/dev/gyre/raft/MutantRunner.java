@@ -1,38 +1,31 @@
 package dev.gyre.raft;
 
+import dev.gyre.testsupport.MutantLoader;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.lang.reflect.InvocationTargetException;
-import java.net.URL;
-import java.net.URLClassLoader;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import javax.tools.ToolProvider;
 
-/**
- * A class loader that reloads Raft and its tests with one planted bug, and runs seeds and scenarios on them. The
- * production code needs no hooks for this.
- */
-final class MutantRunner extends URLClassLoader {
+/** A runner of seeds and scenarios against Raft with one planted bug. */
+final class MutantRunner implements AutoCloseable {
     private static final String PREFIX = "dev.gyre.raft.";
 
     /** The scenarios run after this many seeds, so that a bug which only they find does not cost a whole sweep. */
     private static final int SEEDS_BEFORE_SCENARIOS = 50;
 
     private final MutantList list;
+    private final MutantLoader loader;
 
-    private MutantRunner(MutantList list, URL[] classPath) {
-        super(classPath, MutantRunner.class.getClassLoader());
+    private MutantRunner(MutantList list, MutantLoader loader) {
         this.list = list;
+        this.loader = loader;
     }
 
     /** Compiles a mutant in an empty folder, and returns a runner for the tests of {@code list}. */
     static MutantRunner of(MutantList list, Mutant mutant, Path folder) throws IOException {
-        compile(mutant, folder);
-        return new MutantRunner(
-                list, new URL[] {folder.toUri().toURL(), location(RaftService.class), location(MutantRunner.class)});
+        var classPath =
+                List.of(MutantLoader.locationOf(RaftService.class), MutantLoader.locationOf(MutantRunner.class));
+        return new MutantRunner(list, mutant.mutation().compile(folder, PREFIX, classPath));
     }
 
     /** Describes the first seed or scenario that fails, trying the seeds 1 to {@code maxSeeds}. */
@@ -47,16 +40,10 @@ final class MutantRunner extends URLClassLoader {
 
     /** Describes the first seed from {@code first} to {@code last} that fails. */
     Optional<String> failingSeed(long first, long last) throws ReflectiveOperationException {
-        var runSeed = loadClass(list.sweep().getName()).getDeclaredMethod("runSeed", long.class);
-        runSeed.setAccessible(true);
         for (long seed = first; seed <= last; seed++) {
-            try {
-                runSeed.invoke(null, seed);
-            } catch (InvocationTargetException thrown) {
-                var failure = thrown.getCause();
-                if (!(failure instanceof RuntimeException || failure instanceof AssertionError)) {
-                    throw thrown; // a class that does not link, for example, is not a finding
-                }
+            var failure =
+                    loader.failure(list.sweep().getName(), "runSeed", seed).orElse(null);
+            if (failure != null) {
                 var cause = failure.getCause() == null ? failure : failure.getCause();
                 return Optional.of("seed " + seed + ": "
                         + cause.toString().lines().findFirst().orElse(""));
@@ -67,7 +54,7 @@ final class MutantRunner extends URLClassLoader {
 
     private Optional<String> failingScenario() throws ReflectiveOperationException {
         for (var scenarios : list.scenarios()) {
-            var firstDifference = loadClass(scenarios.getName()).getDeclaredMethod("firstDifference");
+            var firstDifference = loader.loadClass(scenarios.getName()).getDeclaredMethod("firstDifference");
             firstDifference.setAccessible(true);
             if (firstDifference.invoke(null) instanceof String found && !found.isEmpty()) {
                 return Optional.of(found);
@@ -76,32 +63,8 @@ final class MutantRunner extends URLClassLoader {
         return Optional.empty();
     }
 
-    private static URL location(Class<?> type) {
-        return type.getProtectionDomain().getCodeSource().getLocation();
-    }
-
-    private static void compile(Mutant mutant, Path folder) throws IOException {
-        var source = Files.writeString(folder.resolve(mutant.path().getFileName()), mutant.mutatedSource());
-        var compiler = ToolProvider.getSystemJavaCompiler();
-        var classPath = System.getProperty("java.class.path");
-        var options = List.of("-nowarn", "-proc:none", "-parameters", "-d", folder.toString(), "-cp", classPath);
-        var messages = new StringWriter();
-        try (var files = compiler.getStandardFileManager(null, null, null)) {
-            var task = compiler.getTask(messages, files, null, options, null, files.getJavaFileObjects(source));
-            if (!task.call()) {
-                throw new AssertionError("mutant \"" + mutant.name() + "\" does not compile: " + messages);
-            }
-        }
-    }
-
     @Override
-    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-        synchronized (getClassLoadingLock(name)) {
-            if (name.startsWith(PREFIX)) {
-                var loaded = findLoadedClass(name);
-                return loaded == null ? findClass(name) : loaded;
-            }
-            return super.loadClass(name, resolve);
-        }
+    public void close() throws IOException {
+        loader.close();
     }
 }

@@ -30,7 +30,7 @@ class MutantsTest {
     @MethodSource("lists")
     void everyQuotationOccursOnceInItsFile(MutantList list) {
         assertThat(list.mutants())
-                .allSatisfy(mutant -> assertThat(mutant.mutatedSource()).contains(mutant.bug()));
+                .allSatisfy(mutant -> assertThat(mutant.mutation().source()).contains(mutant.bug()));
     }
 
     @ParameterizedTest

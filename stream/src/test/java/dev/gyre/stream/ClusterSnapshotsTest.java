@@ -14,6 +14,7 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,6 +112,7 @@ class ClusterSnapshotsTest {
     }
 
     @Test
+    @Slow
     void sharedFolderMayComeLaterAndIsKeptClean() throws IOException {
         var shared = folder.resolve("shared");
         try (var host = start(id -> ClusterJob.Settings.workers(3).snapshotsIn(shared))) {
@@ -161,6 +163,7 @@ class ClusterSnapshotsTest {
     }
 
     @Test
+    @Slow
     void boundHoldsTwoStates() {
         var settings = ClusterJob.Settings.workers(2);
         var two = new ClusterJob.Settings(

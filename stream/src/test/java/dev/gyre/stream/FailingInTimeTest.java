@@ -6,6 +6,7 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.io.TextFiles;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -75,6 +76,7 @@ class FailingInTimeTest {
     }
 
     @Test
+    @Slow
     void eachMistakeIsToldWithOperatorAndRecordWithinHalfAMinute(@TempDir Path folder) {
         // Side by side: most of the time they wait before they try again.
         var ends = mistakes(folder.resolve("none")).stream()

@@ -12,6 +12,7 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.io.TextFiles;
+import dev.gyre.testsupport.Slow;
 import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -236,6 +237,7 @@ class FailingJobTest {
     }
 
     @Test
+    @Slow
     void sinkThatCannotBeOpenedAndFunctionThatCannotBeMadeAreNamed(@TempDir Path folder) throws Exception {
         var file = Files.writeString(folder.resolve("file"), "text");
         assertThatThrownBy(run(
@@ -310,6 +312,7 @@ class FailingJobTest {
     }
 
     @Test
+    @Slow
     void whatOthersMayMendIsTriedMoreOften() throws Throwable {
         var failures = new AtomicInteger();
         var out = Collections.synchronizedList(new ArrayList<Long>());

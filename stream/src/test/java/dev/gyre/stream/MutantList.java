@@ -43,7 +43,9 @@ public final class MutantList {
 
     /** Asserts that the code that each mutant quotes occurs exactly once in its file. Nothing is compiled. */
     public void assertQuotationsMatch() {
-        assertThat(mutants).isNotEmpty().allSatisfy(compiler::mutatedSource);
+        assertThat(mutants)
+                .isNotEmpty()
+                .allSatisfy(mutant -> compiler.mutation(mutant).source());
     }
 
     /** Asserts that the simulation detects the first mutant, which is compiled into {@code folder}. */
@@ -60,7 +62,7 @@ public final class MutantList {
         var unchanged = new Mutant(first.seed(), "unchanged", first.file(), first.code(), first.code());
         try (var loader = compiler.compile(unchanged, folder)) {
             for (long seed : mutants.stream().mapToLong(Mutant::seed).distinct().toArray()) {
-                assertThat(loader.failure(simulation, seed))
+                assertThat(compiler.failure(loader, simulation, seed))
                         .as("the failure of seed %d of %s without a mutant", seed, simulation)
                         .isEmpty();
             }
@@ -79,7 +81,7 @@ public final class MutantList {
         try (var loader = compiler.compile(mutant, folder)) {
             for (long seed :
                     LongStream.concat(LongStream.of(mutant.seed()), others).toArray()) {
-                if (loader.failure(simulation, seed).isPresent()) {
+                if (compiler.failure(loader, simulation, seed).isPresent()) {
                     if (seed != mutant.seed()) {
                         System.out.printf(
                                 "Seed %d no longer detects the mutant \"%s\". Record seed %d instead.%n",

@@ -12,6 +12,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -200,6 +201,7 @@ class NoticesTest {
 
     @Test
     @ResourceLock(Resources.SYSTEM_ERR)
+    @Slow
     void partitionForWhichTimeWaitsIsNamed() throws Exception {
         var before = System.err;
         var logged = new ByteArrayOutputStream();

@@ -7,6 +7,7 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -83,6 +84,7 @@ class OtherWorkersTest {
 
     @ParameterizedTest
     @CsvSource({"2, 4", "2, 1", "4, 2", "1, 2"})
+    @Slow
     void jobGoesOnAtOnceOnAsManyWorkersAsItIsTold(int before, int after) throws InterruptedException {
         try (var running = start(LocalJob.Settings.workers(before))) {
             assertThat(workersAtWork(running)).hasSize(before);

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.ProgramStatus;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -116,6 +117,7 @@ class RollingUpgradeOfJobTest {
     }
 
     @Test
+    @Slow
     void sourceCanBeDroppedAndIsReadAnewWhenItIsAddedAgain() throws IOException {
         files.append("tapped", "a");
         var seen = new ArrayList<String>();

@@ -16,6 +16,7 @@ import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * Tests that snapshots keep their interval in an otherwise idle job, although a {@link LocalJob} ticks only every two
  * seconds.
  */
+@Slow
 class SnapshotIntervalTest {
     private static final Duration INTERVAL = Duration.ofMillis(100);
     private static final Duration LENGTH = Duration.ofSeconds(20);

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Compares each query of Nexmark with the same query in SQLite. The jobs write their results to files exactly once, and
@@ -105,8 +107,15 @@ class NexmarkTest {
         assertThat(input.readers()).isEqualTo(workers);
     }
 
+    /** Returns all queries at full effort, and otherwise every fourth. */
+    static List<Query> disturbedQueries() {
+        return Arrays.stream(Query.values())
+                .filter(query -> Effort.isFull() || query.ordinal() % 4 == 3)
+                .toList();
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("disturbedQueries")
     void equalsSqlThroughRescalesAndARestart(Query query) throws Exception {
         var settings = LocalJob.Settings.workers(1).upTo(3).restarts(0).durableIn(folder.resolve("data"));
         var first = new GatedInput(generator(query));

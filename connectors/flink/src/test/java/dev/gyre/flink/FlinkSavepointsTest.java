@@ -16,6 +16,7 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,6 +115,7 @@ class FlinkSavepointsTest {
     }
 
     @Test
+    @Slow
     void aSuspendedJobGoesOnInFlinkWithAMillionKeys() throws Exception {
         var saved = suspended(FlinkSavepointsTest::counts, GATE, RECORDS);
         var savepoint = folder.resolve("savepoint").toUri().toString();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.jdbc.testing.PostgresServer;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -91,6 +92,7 @@ class OrdersTest {
     }
 
     @Test
+    @Slow
     void flinkComesToTheSameTotalsThoughATaskManagerDies() throws Exception {
         try (var server = database();
                 var broker = new Broker();

@@ -13,6 +13,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.host.EchoService.Msg;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -168,6 +169,7 @@ class BackgroundWorkTest {
     }
 
     @Test
+    @Slow
     void nodeEndsWithoutWorkThatNeverDoes() {
         var began = System.nanoTime();
         var isAtWork = new CountDownLatch(1);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.DurableSet.Care;
 import dev.gyre.core.simulation.DurableSet.Msg;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -56,7 +57,8 @@ class DiskFaultsTest {
 
     @Test
     void carefulServiceLosesNothingUnderAllUsualFaults() {
-        cluster(care -> care).sweep(1, 100, DiskFaultsTest::nothingAcknowledgedIsLost);
+        var seeds = Seeds.of(30, 1000);
+        cluster(care -> care).sweep(seeds.first(), seeds.count(), DiskFaultsTest::nothingAcknowledgedIsLost);
     }
 
     @Test

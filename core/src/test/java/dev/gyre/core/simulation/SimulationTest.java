@@ -8,6 +8,7 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,7 +53,8 @@ class SimulationTest {
 
     @Test
     void rightServiceHoldsUnderEveryFaultThatItIsMadeFor() {
-        cluster(GossipSet::right).sweep(1, 100, SimulationTest::nothingAcknowledgedIsLost);
+        var seeds = Seeds.of(20, 1000);
+        cluster(GossipSet::right).sweep(seeds.first(), seeds.count(), SimulationTest::nothingAcknowledgedIsLost);
     }
 
     /** This happens when a node learns late of a sync that failed during the chaos phase. */

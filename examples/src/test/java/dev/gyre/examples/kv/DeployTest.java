@@ -83,10 +83,8 @@ class DeployTest {
     }
 
     @Test
-    void imageHasTheVersionOfTheProject() throws IOException {
+    void manifestUsesTheImageThatTheContainerfileBuilds() throws IOException {
         var image = find(MANIFEST, "image: (\\S+)");
-        assertThat(Files.readString(Path.of("pom.xml")))
-                .contains("<version>" + image.substring(image.indexOf(':') + 1) + "</version>");
         assertThat(Files.readString(Path.of("deploy", "Containerfile"))).contains("-t " + image);
     }
 

@@ -20,6 +20,7 @@ import dev.gyre.maelstrom.store.UnreadableFile;
 import dev.gyre.maelstrom.workload.Topology;
 import dev.gyre.maelstrom.workload.Workload;
 import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.testsupport.Seeds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,13 +52,13 @@ class StoredHistoryTest {
     @ParameterizedTest
     @MethodSource("workloads")
     void readingAHistoryBackGivesTheSameOperationsAndTheSameVerdict(String name) throws Exception {
-        for (long seed = 1; seed <= 2; seed++) {
+        Seeds.of(1, 20).forEach(seed -> {
             var workload = Workloads.create(name, SETTINGS).orElseThrow();
             roundTrip(
                     name,
                     run(name, workload, seed),
                     Workloads.create(name, SETTINGS).orElseThrow());
-        }
+        });
     }
 
     private static <I, O> RunResult<I, O> run(String name, Workload<I, O> workload, long seed) {

@@ -38,7 +38,7 @@ class NemesisReplicaTest extends CommandLineTest {
 
     @Test
     void raftSurvivesChangesOfMembershipAmongOtherFaults() {
-        int seeds = Effort.scale(2, 100);
+        int seeds = Effort.scale(4, 100);
 
         assertThat(command(TOTALS + "--nemesis membership,wipe,partition,kill --latency 5 --seeds " + seeds))
                 .as(out())

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.gyre.examples.broadcast.BroadcastNode;
 import dev.gyre.maelstrom.fixture.FixtureNode;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.testsupport.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -78,6 +79,7 @@ class ProcessRunTest {
         "lin-kv,1,-,FORGETS,Key 0: ",
         "kafka,1,-,FORGETS,was never polled"
     })
+    @Slow
     void wrongNodesAreRejectedWithASentence(String workload, int nodes, String read, String fault, String sentence) {
         int code = test(workload, nodes, read, fault);
 
@@ -93,6 +95,7 @@ class ProcessRunTest {
         "REJECTS_INIT,Node n0 answered init with,not today",
         "MUTE,Node n0 did not answer init within 10 s,n0 says nothing"
     })
+    @Slow
     void nodesThatBreakTheRulesEndTheRunAtOnce(String fault, String sentence, String detail) {
         int code = test("broadcast", 1, "messages", fault);
 
@@ -109,6 +112,7 @@ class ProcessRunTest {
      */
     @Test
     @ResourceLock("processors") // starts as many JVMs as the processors can bear
+    @Slow
     void nodesThatAreKilledAndPausedComeBackWithWhatTheirDisksHaveKept() {
         var arguments = new ArrayList<>(List.of("test", "-w", "broadcast", "--bin", JAVA, "--node-count", "3"));
         arguments.addAll(List.of("--time-limit", "4", "--rate", "50", "--final-wait", "5", "--seed", "3"));

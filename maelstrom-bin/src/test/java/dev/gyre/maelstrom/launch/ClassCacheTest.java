@@ -77,14 +77,13 @@ class ClassCacheTest extends LaunchFixture {
             environment.putAll(withMaven("mkdir -p maelstrom-bin/target/lib; touch maelstrom-bin/target/lib/a.jar"
                     + " maelstrom-bin/target/gyre-maelstrom-1.jar"));
         }
-        int trials = isBuilt ? 1 : SCRIPTS.size();
 
         run(environment, script("echo"));
         awaitCache("echo");
 
         assertThat(logged())
                 .filteredOn(it -> it.startsWith("recording"))
-                .hasSize(trials)
+                .hasSize(1)
                 .allMatch(it -> it.startsWith("recording, data in " + bin + "/target/launch/"));
         try (var files = Files.list(bin.resolve("target/launch"))) {
             assertThat(files).noneMatch(it -> it.toString().endsWith(".trial"));

@@ -13,9 +13,9 @@ import java.util.zip.CRC32C;
  * @param crc32c the CRC-32C of {@code bytes}
  * @hidden
  */
+@Internal
 // The array is never changed, and equals() compares its content.
 @SuppressWarnings("ArrayRecordComponent")
-@Internal
 public record SnapshotChunk(Snapshot snapshot, long offset, byte[] bytes, int crc32c) {
     /**
      * Validates the chunk.
