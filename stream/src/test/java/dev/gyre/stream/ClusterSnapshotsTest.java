@@ -41,7 +41,7 @@ class ClusterSnapshotsTest {
     }
 
     /** An endless source of a thousand numbers per second. */
-    private record Slow() implements Source<Long> {
+    private record SlowSource() implements Source<Long> {
         @Override
         public List<String> partitions() {
             return List.of("all");
@@ -72,7 +72,7 @@ class ClusterSnapshotsTest {
     private static Job job() {
         return Job.named(
                 "texts / all",
-                flow -> flow.source("in", new Slow())
+                flow -> flow.source("in", new SlowSource())
                         .keyBy("k", x -> x % 100)
                         .fold("text", "", (text, x) -> "x".repeat(1000))
                         .sink("out", Sinks.forEach(x -> {})));

@@ -34,7 +34,7 @@ class OtherWorkersTest {
     private final Map<Long, Long> counts = new ConcurrentSkipListMap<>();
 
     /** A finite source that emits one number per millisecond. */
-    private record Slow() implements Source<Long> {
+    private record SlowSource() implements Source<Long> {
         @Override
         public List<String> partitions() {
             return List.of("numbers");
@@ -64,7 +64,7 @@ class OtherWorkersTest {
     private LocalJob start(LocalJob.Settings settings) throws InterruptedException {
         var job = Job.named(
                 "counts",
-                flow -> flow.source("numbers", new Slow())
+                flow -> flow.source("numbers", new SlowSource())
                         .keyBy("rest", number -> number % 4)
                         .fold("count", 0L, (Long count, Long number) -> count + 1)
                         .entries()
