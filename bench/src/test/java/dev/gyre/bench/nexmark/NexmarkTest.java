@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -107,11 +106,11 @@ class NexmarkTest {
         assertThat(input.readers()).isEqualTo(workers);
     }
 
-    /** Returns all queries at full effort, and otherwise every fourth. */
+    /** Returns all queries at full effort, and otherwise some with joins, windows and tables. */
     static List<Query> disturbedQueries() {
-        return Arrays.stream(Query.values())
-                .filter(query -> Effort.isFull() || query.ordinal() % 4 == 3)
-                .toList();
+        return Effort.isFull()
+                ? List.of(Query.values())
+                : List.of(Query.Q3, Query.Q5, Query.Q9, Query.Q11, Query.Q15, Query.Q19);
     }
 
     @ParameterizedTest

@@ -251,8 +251,8 @@ final class JobClient {
             }
         } catch (ConnectException e) {
             throw new NoAnswer("no answer from " + base
-                    + ": check that the job is running and serves HTTP (for example, rescaling --http"
-                    + " 8080), or specify another URL with --at or GYRE_JOB");
+                    + ": check that the job is running and serves HTTP (through a JobServer, or a"
+                    + " node's --http), or specify another URL with --at or GYRE_JOB");
         } catch (HttpTimeoutException e) {
             throw new NoAnswer("no answer from " + base + " (" + e.getMessage()
                     + "): the request may still be carried out; see job status");
