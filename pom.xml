@@ -385,7 +385,9 @@
       </build>
     </profile>
     <profile>
-      <!-- If Maven runs on a JDK before 21, the code is compiled and tested with a newer one that is installed beside it. -->
+      <!-- If Maven runs on a JDK before 21, the code is compiled and tested with a newer one that is installed beside it.
+           The toolchains plugin is not marked as thread-safe, but it first runs alone, for this pom. The file .mvn/jvm.config
+           silences the warning that Maven would print for each module. -->
       <id>older-jdk</id>
       <activation>
         <jdk>(,21)</jdk>

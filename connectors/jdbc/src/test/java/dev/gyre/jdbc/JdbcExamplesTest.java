@@ -87,7 +87,6 @@ class JdbcExamplesTest {
 
     @Test
     void temporaryServerAcceptsConnections() throws Exception {
-        Tables.server(); // skips the test if PostgreSQL is not installed
         try (var server = PostgresServer.start();
                 var connection = DriverManager.getConnection(server.url())) {
             assertThat(connection.getMetaData().getDatabaseProductName()).isEqualTo("PostgreSQL");

@@ -7,6 +7,8 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.testing.SinkKit;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests rows that are in a committed snapshot but not in their table when a changed program resumes. */
 @Timeout(60)
+@Needs(Program.POSTGRES)
 class WaitingRowsTest {
     private Tables tables;
     private SinkKit<Integer> kit;
