@@ -42,7 +42,10 @@ module dev.gyre.core {
     exports dev.gyre.core.host.realtime to
             dev.gyre.net;
     exports dev.gyre.core.loop to
+            dev.gyre.admin,
             dev.gyre.net,
+            dev.gyre.raft,
+            dev.gyre.replica,
             dev.gyre.stream;
 
     opens dev.gyre.core.codec to

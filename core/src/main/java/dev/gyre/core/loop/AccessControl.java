@@ -12,6 +12,7 @@ import dev.gyre.core.codec.LocalMessage;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -91,10 +92,20 @@ final class AccessControl {
             boolean isOpen = !isForNodes(required) && route.isProtocolUndeclared() && !port.authenticatesClients();
             return required == Role.PEER || isOpen ? null : checkMember(peer, type);
         }
+        return request instanceof Envelope && !isForNodes(required)
+                ? null
+                : checkClient(sender, type, required, () -> request);
+    }
+
+    /** Decides on a request of a client, which may have arrived in an {@link Envelope}. */
+    @Nullable RpcError checkClient(Principal sender, String type, Role required, Supplier<?> request) {
         if (isForNodes(required)) {
             return internal(type);
         }
-        if (port.authorizer().allows(sender, required, request)) {
+        if (!hasCustomAuthorizer()) {
+            return checkRole(sender, type, required);
+        }
+        if (port.authorizer().allows(sender, required, request.get())) {
             return null;
         }
         var byRole = checkRole(sender, type, required);

@@ -5,6 +5,7 @@ import dev.gyre.core.Network;
 import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Request;
+import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.MessageTooLarge;
@@ -15,9 +16,10 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /** The node's network as seen by one protocol. Each instance has its own list of neighbours. */
-final class HostedServiceNetwork<M> implements Network<M> {
+final class HostedServiceNetwork<M> implements Network<M>, Gate {
     private final NodeLoop node;
     private final PayloadTypes<M> types;
     private List<String> neighbours;
@@ -110,5 +112,13 @@ final class HostedServiceNetwork<M> implements Network<M> {
 
     private List<String> others(Collection<String> ids) {
         return ids.stream().filter(id -> !id.equals(node.nodeId)).distinct().toList();
+    }
+
+    @Override
+    public Optional<RpcError> check(String type, Role required, Supplier<?> request) {
+        // The envelope of another node has passed the check of its type.
+        return principal()
+                .filter(sender -> !(sender instanceof Principal.Peer))
+                .map(client -> node.access.checkClient(client, type, required, request));
     }
 }

@@ -124,6 +124,11 @@ public final class MessageFilter {
         return guard.refusal();
     }
 
+    /** Returns the number that distinguishes this group from others of the same name, or 0 if it has none yet. */
+    public long groupNumber() {
+        return Math.abs(Objects.requireNonNullElse(identity.id(), 0L));
+    }
+
     /** Returns every node that is a member, or may still be one because its removal is not known to be committed. */
     public SortedSet<String> knownMembers() {
         return roster.members();

@@ -167,6 +167,11 @@ public final class RaftCore<E> {
         return node.replica().snapshot();
     }
 
+    /** Returns the entries that have been handed out for applying, after both {@code index} and the snapshot. */
+    public List<Entry<E>> appliedAfter(long index) {
+        return node.replica().appliedAfter(index);
+    }
+
     /**
      * Returns whether this node is the leader and has nothing to send to a member that needs a snapshot, because the
      * latest one is a marker. The host should then take a snapshot and pass it to {@link #offerCheckpoint}.

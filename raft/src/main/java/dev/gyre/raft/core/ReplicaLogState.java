@@ -1,6 +1,7 @@
 package dev.gyre.raft.core;
 
 import dev.gyre.core.InvariantViolation;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +109,12 @@ final class ReplicaLogState<E> {
     void persistsItself(long appliedIndex) {
         appliesOnlyDurable = true;
         appliedBeforeStartIndex = appliedIndex;
+    }
+
+    /** Returns the entries that have been handed out for applying, after both {@code index} and the snapshot. */
+    List<Entry<E>> appliedAfter(long index) {
+        long first = Math.max(index, snapshot.last().index()) + 1;
+        return first > emittedIndex ? List.of() : log.slice(first, emittedIndex);
     }
 
     /** Returns the last entry that the state machine had applied before this node started, or 0. */

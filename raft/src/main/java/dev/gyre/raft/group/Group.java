@@ -385,8 +385,24 @@ public final class Group<E> implements JoiningReplica<E> {
         applyQueue.hold(until);
     }
 
+    /** See {@link GroupInternals#redeliver}. */
+    void redeliver(long afterIndex, Runnable first) {
+        var core = running().core;
+        applyQueue.addSignal(first);
+        if (afterIndex < core.snapshot().last().index()) {
+            applyQueue.addRestore(core.snapshot());
+        }
+        applyQueue.addEntries(core.appliedAfter(afterIndex));
+        requestTurnEnd();
+    }
+
+    /** See {@link GroupInternals#number}. */
+    long number() {
+        return running().filter.groupNumber();
+    }
+
     /** Returns why this node has to send its clients elsewhere, if it has to. */
-    private Optional<String> refusal() {
+    Optional<String> refusal() {
         if (isStopped) {
             return Optional.of(stoppedReason());
         }
