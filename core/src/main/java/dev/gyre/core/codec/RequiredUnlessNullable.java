@@ -42,7 +42,9 @@ final class RequiredUnlessNullable extends NopAnnotationIntrospector {
 
     @Override
     public JsonSetter.Value findSetterInfo(Annotated member) {
-        return isRequired(member) && !JsonNode.class.isAssignableFrom(member.getRawType())
+        var declared = member.getAnnotation(JsonSetter.class);
+        boolean acceptsNull = declared != null && declared.nulls() == Nulls.SET;
+        return isRequired(member) && !acceptsNull && !JsonNode.class.isAssignableFrom(member.getRawType())
                 ? JsonSetter.Value.forValueNulls(Nulls.FAIL)
                 : JsonSetter.Value.empty();
     }
