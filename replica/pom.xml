@@ -24,7 +24,6 @@
     <dependency>
       <groupId>dev.gyre</groupId>
       <artifactId>gyre-admin</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>dev.gyre</groupId>

@@ -3,6 +3,7 @@
  * with {@link dev.gyre.raft.RaftService}. The module opens no sockets itself; the node's host carries its messages.
  */
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // the targets of the qualified exports are compiled after this module
 module dev.gyre.raft {
     requires transitive dev.gyre.core;
     requires org.slf4j;
@@ -12,7 +13,18 @@ module dev.gyre.raft {
     exports dev.gyre.raft.replicated;
     exports dev.gyre.raft.session;
     exports dev.gyre.raft.storage;
+    exports dev.gyre.raft.admin to
+            dev.gyre.admin,
+            dev.gyre.replica;
+    exports dev.gyre.raft.engine to
+            dev.gyre.replica;
 
+    opens dev.gyre.raft.adapter to
+            com.fasterxml.jackson.databind;
+    opens dev.gyre.raft.admin to
+            com.fasterxml.jackson.databind;
+    opens dev.gyre.raft.engine to
+            com.fasterxml.jackson.databind;
     opens dev.gyre.raft.replicated to
             com.fasterxml.jackson.databind;
     opens dev.gyre.raft.wire to

@@ -6,6 +6,7 @@
  */
 @org.jspecify.annotations.NullMarked
 module dev.gyre.replica {
+    requires transitive dev.gyre.admin;
     requires transitive dev.gyre.net;
     requires transitive dev.gyre.raft;
     requires org.slf4j;
@@ -14,6 +15,9 @@ module dev.gyre.replica {
 
     opens dev.gyre.replica to
             com.fasterxml.jackson.databind;
+    opens dev.gyre.replica.wire to
+            com.fasterxml.jackson.databind,
+            dev.gyre.core;
     opens dev.gyre.replica.state to
             com.fasterxml.jackson.databind,
             dev.gyre.core;

@@ -7,11 +7,13 @@ import dev.gyre.net.NetClientOptions;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The addresses of a cluster, and the credentials and timeout with which a client calls it. Instances are immutable,
- * and hold no connection.
+ * The addresses of a cluster, and the credentials and timeout with which a client calls it: an {@link AdminClient}, a
+ * {@code ReplicaClient}, or a {@linkplain #connect NetClient}. They discover the members that are not among the
+ * addresses. Instances are immutable, and hold no connection.
  *
  * <pre>{@code
  * var cluster = Cluster.at(addresses).withTimeout(Duration.ofSeconds(30));
@@ -24,11 +26,22 @@ public final class Cluster {
     private final List<Address> addresses;
     private final ClientCredentials credentials;
     private final Duration timeout;
+    private final Optional<String> group;
 
-    private Cluster(List<Address> addresses, ClientCredentials credentials, Duration timeout) {
+    /** Whether clients stay with the given addresses. */
+    private final boolean isPinned;
+
+    private Cluster(
+            List<Address> addresses,
+            ClientCredentials credentials,
+            Duration timeout,
+            Optional<String> group,
+            boolean isPinned) {
         this.addresses = addresses;
         this.credentials = credentials;
         this.timeout = timeout;
+        this.group = group;
+        this.isPinned = isPinned;
     }
 
     /**
@@ -41,7 +54,7 @@ public final class Cluster {
         var parsed = Arrays.stream(addresses.split(",", -1))
                 .map(address -> parse(address.strip()))
                 .toList();
-        return new Cluster(parsed, ClientCredentials.NONE, DEFAULT_TIMEOUT);
+        return new Cluster(parsed, ClientCredentials.NONE, DEFAULT_TIMEOUT, Optional.empty(), false);
     }
 
     /** Parses the address of a node, and explains the usual mistakes. */
@@ -55,7 +68,7 @@ public final class Cluster {
 
     /** Returns a copy of this cluster that is called with the given TLS settings and token. */
     public Cluster withCredentials(ClientCredentials other) {
-        return new Cluster(addresses, other, timeout);
+        return new Cluster(addresses, other, timeout, group, isPinned);
     }
 
     /**
@@ -67,24 +80,52 @@ public final class Cluster {
         if (!other.isPositive()) {
             throw new IllegalArgumentException("the timeout must be positive, but was " + other);
         }
-        return new Cluster(addresses, credentials, other);
+        return new Cluster(addresses, credentials, other, group, isPinned);
+    }
+
+    /**
+     * Returns this cluster for calls to one of the further groups of its replicas, instead of their main group.
+     *
+     * @param name the name that was given to {@code Replica.addGroup}
+     * @since 0.3.0
+     */
+    public Cluster withGroup(String name) {
+        return new Cluster(addresses, credentials, timeout, Optional.of(name), isPinned);
     }
 
     /** Returns a cluster for each of the addresses, with which to call that node alone. */
     public List<Cluster> nodes() {
         return addresses.stream()
-                .map(address -> new Cluster(List.of(address), credentials, timeout))
+                .map(address -> new Cluster(List.of(address), credentials, timeout, group, true))
                 .toList();
     }
 
-    /** Returns a cluster with the same credentials and timeout at other addresses. */
+    /** Returns a cluster with the same settings, with which to call other addresses alone. */
     Cluster movedTo(String others) {
-        return at(others).withCredentials(credentials).withTimeout(timeout);
+        return new Cluster(at(others).addresses, credentials, timeout, group, true);
     }
 
     /** Returns the addresses, as {@code host:port,host:port}. */
     public String addresses() {
         return addresses.stream().map(Address::toString).collect(Collectors.joining(","));
+    }
+
+    /**
+     * Returns the TLS settings and the token.
+     *
+     * @since 0.3.0
+     */
+    public ClientCredentials credentials() {
+        return credentials;
+    }
+
+    /**
+     * Returns the {@linkplain #withGroup group}, unless it is the main one.
+     *
+     * @since 0.3.0
+     */
+    public Optional<String> group() {
+        return group;
     }
 
     /** Returns the timeout for each request. */
@@ -98,6 +139,6 @@ public final class Cluster {
      * @param messages the sealed interface of the protocol's requests and replies
      */
     public <M> NetClient<M> connect(Class<M> messages) {
-        return NetClient.to(addresses(), messages, NetClientOptions.DEFAULT.withCredentials(credentials));
+        return NetClient.to(addresses(), messages, NetClientOptions.DEFAULT.withCredentials(credentials).withDiscovery(!isPinned));
     }
 }

@@ -51,7 +51,7 @@ public final class RaftGroups<S> {
     private final NodeContext<?, S> service;
     private final GroupMultiplexer multiplexer;
 
-    private RaftGroups(NodeContext<?, S> service, GroupMultiplexer multiplexer) {
+    RaftGroups(NodeContext<?, S> service, GroupMultiplexer multiplexer) {
         this.service = service;
         this.multiplexer = multiplexer;
     }

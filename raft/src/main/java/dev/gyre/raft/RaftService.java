@@ -1,6 +1,7 @@
 package dev.gyre.raft;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
 import dev.gyre.core.SimulationHooks;
@@ -11,6 +12,7 @@ import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.group.Group;
+import dev.gyre.raft.group.GroupInternals;
 import dev.gyre.raft.group.MembershipEditor;
 import dev.gyre.raft.node.GroupMultiplexer;
 import dev.gyre.raft.node.SimulatedRaft;
@@ -61,7 +63,7 @@ import java.util.function.ObjLongConsumer;
  * }</pre>
  *
  * <p>A complete service also answers proposals that failed or have an unknown outcome, provides snapshots, and restores
- * them. {@code dev.gyre.raft.replicated.ReplicatedNode} does all of that for a plain state machine. For more than one
+ * them. {@code dev.gyre.replica.Replica} does all of that for a plain state machine. For more than one
  * group in a node, use {@link RaftGroups}.
  *
  * <h2>Guarantees</h2>
@@ -560,5 +562,26 @@ public final class RaftService<E> {
      */
     public RaftLoad load() {
         return group.load();
+    }
+
+    /**
+     * Returns the operations that only the engine of replicated state machines uses.
+     *
+     * @hidden
+     */
+    @Internal
+    @SuppressWarnings("exports")
+    public GroupInternals internals() {
+        return new GroupInternals(group);
+    }
+
+    /**
+     * Returns all groups of this node, to which {@code service} can add further ones.
+     *
+     * @hidden
+     */
+    @Internal
+    public <S> RaftGroups<S> groupsIn(NodeContext<?, S> service) {
+        return new RaftGroups<>(service, multiplexer);
     }
 }

@@ -1,6 +1,7 @@
 package dev.gyre.replica;
 
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
 /**
@@ -12,33 +13,43 @@ import java.util.random.RandomGenerator;
  * context.publish("leases/" + name, new Granted(name, context.index()));
  * }</pre>
  *
- * <p>During a {@linkplain Machine#isQuery query}, only {@link #index}, {@link #time} and {@link #version} may be
- * called. They describe the last entry that was applied. The other methods throw {@link IllegalStateException}.
+ * <p>During a {@linkplain Machine#isQuery query}, only {@link #index}, {@link #session}, {@link #time} and {@link #version} may be
+ * called. They describe the last command that was applied. The other methods throw {@link IllegalStateException}.
  *
  * @param <C> the type of the commands
  * @param <R> the type of the replies and events
  */
 public interface Context<C, R> {
     /**
-     * Returns the index of the log entry that is being applied. It rises with every command that a client submits, so
-     * it can serve as a fencing token. Timers have the index of the entry before whose command they fire.
+     * Returns the index of the command that is being applied. It rises with every command and every timer, also across
+     * a restore, so it can serve as a fencing token. It stays below 2<sup>53</sup>, and may have gaps.
      */
     long index();
+
+    /**
+     * Returns the id of the client's session in which the command was submitted, or nothing for a timer or a query. A
+     * machine that ties something to a session releases it in {@link Machine#sessionEnded}.
+     *
+     * @since 0.3.0
+     */
+    default OptionalLong session() {
+        return OptionalLong.empty();
+    }
 
     /**
      * Returns the replicated time: how long the group has had a leader, as measured by the leaders' monotonic clocks.
      *
      * <p>It never decreases, and never passes faster than real time, apart from the drift of the leader's clock and
      * 100 milliseconds for each jump of that clock. A client that is granted a lease of ten seconds can therefore rely
-     * on it until ten seconds after it <em>sent</em> its command, less a margin. The time stands still during an outage
-     * or a pause of the leader, and a failover can lose the time since the last entry, which is at most ten seconds
+     * on it until ten seconds after it <em>sent</em> its command, less a margin. The time stands still while the group
+     * has no leader, and a restart of all members loses the time since the last entry, which is at most ten seconds
      * while a timer is pending. It is not the time of day; put that into a command if you need it.
      */
     Duration time();
 
     /**
      * Returns a generator that yields the same numbers at every replica. It is seeded from the identity of the group
-     * and the index of the entry, and is not cryptographically secure.
+     * and the index of the command, and is not cryptographically secure.
      */
     RandomGenerator random();
 
@@ -66,7 +77,7 @@ public interface Context<C, R> {
 
     /**
      * Publishes an event to the clients that {@linkplain ReplicaClient#watch watch} a prefix of {@code topic}, now or
-     * later. The events of one entry are sent in one message, so together they must stay below a few MiB.
+     * later. The events of one command are sent in one message, so a watch fails if they exceed 7 MiB together.
      *
      * @throws IllegalArgumentException if the event cannot be encoded
      */

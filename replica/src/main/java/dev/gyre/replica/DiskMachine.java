@@ -1,6 +1,5 @@
 package dev.gyre.replica;
 
-import dev.gyre.core.RpcError;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,8 +15,10 @@ import java.util.OptionalLong;
  * {@link #commit} makes the changes durable, together with a {@link Position} in the log. After a crash, the machine
  * must come back exactly as it was at a commit; the replica then applies the entries that follow that position.
  *
- * <p>The methods are called in batches on background threads, one call at a time, and may block. An exception stops the
- * replica, except for an {@link RpcError} from {@code apply}.
+ * <p>The methods are called in batches on background threads, one call at a time, and may block. An exception from
+ * {@code apply} is {@linkplain Machine#apply handled as for any machine}: to roll back, the replica closes this machine
+ * and opens a new one. An exception from any other method stops the replica. If a call takes more than ten seconds, the
+ * replica reports that and gives up its leadership.
  *
  * @param <C> the type of the commands
  * @param <R> the type of the replies and events
@@ -28,7 +29,8 @@ public interface DiskMachine<C, R> extends Machine<C, R>, Closeable {
      * A position in the log, which the machine stores with its state.
      *
      * @param index the index of the last entry that the state includes
-     * @param metadata the sessions, timers and recent events at that entry, in a form that only the replica reads
+     * @param metadata the sessions, timers and recent events at that entry, in a form that only the replica reads. If
+     *     they take more than a few KiB, it refers to a file in the node's data folder.
      */
     @SuppressWarnings("ArrayRecordComponent") // The machine takes over the array, and positions are not compared.
     record Position(long index, byte[] metadata) {}
@@ -52,7 +54,7 @@ public interface DiskMachine<C, R> extends Machine<C, R>, Closeable {
     Checkpoint checkpoint() throws IOException;
 
     /**
-     * Replaces the whole state with a checkpoint of another member. A commit follows directly. If the process crashes
+     * Replaces the whole state with a checkpoint of another member, or of a backup. A commit follows directly. If the process crashes
      * before that commit, the machine must come back either as it was at its last commit, or empty and without one.
      */
     void restore(InputStream in) throws IOException;
@@ -63,6 +65,17 @@ public interface DiskMachine<C, R> extends Machine<C, R>, Closeable {
      * should maintain its hash incrementally.
      */
     default OptionalLong hash() throws IOException {
+        return OptionalLong.empty();
+    }
+
+    /**
+     * Returns the size of the state for its {@linkplain ReplicaSpec#withQuota quota}. It is called after each commit. By
+     * default the size is that of the files in the machine's folder, so override this if deleting data does not shrink
+     * them.
+     *
+     * @since 0.3.0
+     */
+    default OptionalLong sizeBytes() throws IOException {
         return OptionalLong.empty();
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.replica;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
@@ -10,6 +11,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.raft.storage.EntryCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,6 +27,12 @@ import java.util.Base64;
 @JsonSerialize(using = Encoded.Writer.class)
 @JsonDeserialize(using = Encoded.Reader.class)
 public record Encoded(String json) {
+    /** A reply may have numbers and keys of any length. */
+    private static final JsonFactory UNLIMITED = JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(TrustedJson.NO_LIMITS)
+            .build();
+
     /** Encodes a value. */
     public static <T> Encoded of(T value, EntryCodec<T> codec) {
         var bytes = codec.encode(value);
@@ -68,7 +76,7 @@ public record Encoded(String json) {
     static final class Writer extends JsonSerializer<Encoded> {
         @Override
         public void serialize(Encoded value, JsonGenerator out, SerializerProvider provider) throws IOException {
-            try (var in = Json.MAPPER.createParser(value.json)) {
+            try (var in = UNLIMITED.createParser(value.json)) {
                 if (in.nextToken() == null) {
                     throw new IOException("an encoded value must not be empty");
                 }
@@ -78,6 +86,12 @@ public record Encoded(String json) {
     }
 
     static final class Reader extends JsonDeserializer<Encoded> {
+        /** The JSON null is a value like any other: that of an empty {@code Optional}, for example. */
+        @Override
+        public Encoded getNullValue(DeserializationContext context) {
+            return new Encoded("null");
+        }
+
         @Override
         public Encoded deserialize(JsonParser in, DeserializationContext context) throws IOException {
             // Bytes instead of characters, because only that generator escapes unpaired surrogates.

@@ -2,6 +2,8 @@ package dev.gyre.replica;
 
 import dev.gyre.core.Requires;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.replicated.Growth;
+import java.util.Optional;
 
 /**
  * A deterministic state machine, of which every {@link Replica} holds one copy. Its fields are the replicated state.
@@ -38,11 +40,12 @@ public interface Machine<C, R> {
      * to an older state. The reply and the new state must therefore depend only on the command, the old state and the
      * context. Take the time and random numbers from the context, and cause no effects outside the state.
      *
-     * <p>An exception other than {@link RpcError} stops the replica, because its state may be half changed. It stops
-     * the other replicas too, and stops them again when they restart, until the program is corrected. Validate input in
-     * the constructors of the commands, which run before a command enters the log.
+     * <p>Any exception other than {@link RpcError} may leave the state half changed. If it occurs at a majority, the
+     * group refuses the command, and each replica rebuilds its state without it, which can take seconds; see
+     * {@link ReplicaSpec#withRollback}. A replica at which it occurs alone stops. Validate input in the constructors of
+     * the commands, which run before a command enters the log.
      *
-     * @return the reply, which is encoded before the next command is applied; not null
+     * @return the reply, which is encoded before the next command is applied; null only if its type is {@code Void}
      * @throws RpcError to refuse the command. The client receives the code and the text as a
      *     {@linkplain RpcError#isDefinite definite} error. There is no rollback, so throw it before changing anything.
      */
@@ -54,5 +57,40 @@ public interface Machine<C, R> {
      */
     default boolean isQuery(C command) {
         return false;
+    }
+
+    /**
+     * Takes note that a client's {@linkplain Context#session session} has ended, for example to release its locks. A
+     * session ends when its client is closed, has not been heard for the {@linkplain ReplicaSpec#withSessionTimeout
+     * session timeout}, or is evicted, and when a backup is restored. If a machine overrides this method, its Java
+     * clients keep their sessions alive while they are idle.
+     *
+     * <p>It is called at the same point in the log at every replica, and has the rules of {@link #apply}.
+     *
+     * @since 0.3.0
+     */
+    default void sessionEnded(long session, Context<C, R> context) {}
+
+    /**
+     * Returns whether a command can make the state larger. It is called only while the state exceeds its
+     * {@linkplain ReplicaSpec#withQuota quota}. By default, a replica in memory then tries one command of each type,
+     * and a {@link DiskMachine} accepts only queries.
+     *
+     * @since 0.3.0
+     */
+    default Growth growthOf(C command) {
+        return Growth.UNKNOWN;
+    }
+
+    /**
+     * Returns a copy of a machine in memory for a snapshot or a backup, so that commands can be applied while another
+     * thread encodes the copy. By default there is none, and commands wait. The copy may share immutable objects with
+     * this machine, but nothing that {@link #apply} can change.
+     *
+     * @return an equal machine of the same class, or nothing
+     * @since 0.3.0
+     */
+    default Optional<? extends Machine<C, R>> copyForSnapshot() {
+        return Optional.empty();
     }
 }

@@ -5,7 +5,9 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.replica.client.ClientCore;
 import dev.gyre.replica.client.SimulatedTransport;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -32,7 +34,17 @@ public final class NodeClient<C, R> {
 
     /** Returns a new client of the {@link ReplicaService}s in a simulation. It moves to the next node when one fails. */
     public static <C, R> NodeClient<C, R> in(SimulationRun<ReplicaProtocol> run, ReplicaSpec<C, R, ?> spec) {
-        return new NodeClient<>(new ClientCore<>(new SimulatedTransport(run), spec.codecs()));
+        return in(run, Wire.MAIN, spec);
+    }
+
+    /**
+     * Returns a new client of a {@linkplain ReplicaService#addGroup further group} in a simulation.
+     *
+     * @since 0.3.0
+     */
+    public static <C, R> NodeClient<C, R> in(
+            SimulationRun<ReplicaProtocol> run, String group, ReplicaSpec<C, R, ?> spec) {
+        return new NodeClient<>(new ClientCore<>(new SimulatedTransport(run), group, spec.codecs()));
     }
 
     /** Applies a command exactly once, as {@link ReplicaClient#submit(Object)} does. */
@@ -47,10 +59,28 @@ public final class NodeClient<C, R> {
 
     /** Applies a query, as {@link ReplicaClient#query(Object)} does. */
     public Promise<R> query(C command) {
+        return queryIndexed(command).map(Indexed::value);
+    }
+
+    /**
+     * Applies a query, as {@link ReplicaClient#queryIndexed} does.
+     *
+     * @since 0.3.0
+     */
+    public Promise<Indexed<R>> queryIndexed(C command) {
         return core.query(core.encode(command), ClientCore.DEFAULT_TIMEOUT);
     }
 
-    /** Returns a promise of the index of the latest entry, as {@link ReplicaClient#index} does. */
+    /**
+     * Registers a listener for the end of a session, as {@link ReplicaClient#onSessionEnd} does.
+     *
+     * @since 0.3.0
+     */
+    public void onSessionEnd(LongConsumer listener) {
+        core.onSessionEnd(session -> core.transport().soon(() -> listener.accept(session)));
+    }
+
+    /** Returns a promise of the index of the latest command, as {@link ReplicaClient#index} does. */
     public Promise<Long> index() {
         return core.index(ClientCore.DEFAULT_TIMEOUT);
     }

@@ -1,5 +1,6 @@
 package dev.gyre.replica;
 
+import dev.gyre.admin.Cluster;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -11,13 +12,13 @@ import dev.gyre.net.NetNode;
 import dev.gyre.net.NetOptions;
 import dev.gyre.net.NetSettings;
 import dev.gyre.raft.RaftService;
+import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.replica.client.ClientCore;
 import dev.gyre.replica.thread.FutureBridge;
 import dev.gyre.replica.thread.LeaderThread;
 import dev.gyre.replica.thread.RunningNode;
-import java.io.Closeable;
-import java.io.IOException;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -71,20 +73,29 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
     private final List<LeaderThread> tasks = new ArrayList<>();
     private boolean isClosing;
 
-    private Replica(String nodeId, RunningNode node, FutureBridge bridge, Startup<C, R, S> startup) {
-        super(bridge, startup.service().clientCore(), node.stop());
+    private Replica(String nodeId, RunningNode node, FutureBridge bridge, ReplicaService<C, R, S> service) {
+        super(bridge, service.clientCore(), ClientCore.DEFAULT_TIMEOUT, node.stop());
         this.nodeId = nodeId;
         this.node = node;
         this.bridge = bridge;
-        service = startup.service();
+        this.service = service;
         ended = node.ended()
                 .whenCompleteAsync(
                         (done, failure) -> {
-                            bridge.end(nodeId + " has stopped" + (failure == null ? "" : ": " + failure.getMessage()));
-                            stopTasks();
-                            startup.closeMachine();
+                            var reason = nodeId + " has stopped" + (failure == null ? "" : ": " + failure.getMessage());
+                            bridge.end(reason);
+                            stopTasks(reason);
+                            if (service.member().address().equals(Wire.MAIN)) {
+                                service.host().close();
+                            }
                         },
                         Thread::startVirtualThread);
+    }
+
+    private static <C, R, S extends Machine<C, R>> Replica<C, R, S> of(
+            String nodeId, RunningNode node, ReplicaService<C, R, S> service) {
+        var bridge = new FutureBridge(node.loop(), service.clientCore().transport(), service.host()::isInsideMachine);
+        return new Replica<>(nodeId, node, bridge, service);
     }
 
     /** Creates the service on the node's thread, and hands it to the thread that starts the node. */
@@ -92,7 +103,6 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
             implements ServiceFactory<ReplicaProtocol, Runnable> {
         private final ReplicaSpec<C, R, S> spec;
         private volatile @Nullable ReplicaService<C, R, S> service;
-        private volatile Closeable machine = () -> {};
 
         Startup(ReplicaSpec<C, R, S> spec) {
             this.spec = spec;
@@ -100,26 +110,12 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
 
         @Override
         public Service<ReplicaProtocol, Runnable> create(NodeContext<ReplicaProtocol, Runnable> context) {
-            try {
-                service = new ReplicaService<>(context, spec, opened -> machine = opened);
-                return service();
-            } finally {
-                if (service == null) {
-                    closeMachine();
-                }
-            }
+            service = new ReplicaService<>(context, spec);
+            return service();
         }
 
         ReplicaService<C, R, S> service() {
             return Objects.requireNonNull(service);
-        }
-
-        void closeMachine() {
-            try {
-                machine.close();
-            } catch (IOException e) {
-                log.warn("the machine could not be closed", e);
-            }
         }
     }
 
@@ -156,7 +152,7 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
             NetSettings settings, NetOptions options, ReplicaSpec<C, R, S> spec) {
         var startup = new Startup<>(spec);
         var node = RunningNode.of(NetNode.start(listening(settings), options, ReplicaProtocol.class, startup));
-        return new Replica<>(settings.nodeId(), node, new FutureBridge(node.loop()), startup);
+        return of(settings.nodeId(), node, startup.service());
     }
 
     /** Returns settings that listen where the peers expect this node, unless they name a port of their own. */
@@ -175,8 +171,72 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
             LocalHost host, String id, ReplicaSpec<C, R, S> spec) {
         var startup = new Startup<>(spec);
         host.start(id, ReplicaProtocol.class, startup);
-        var node = RunningNode.of(host, id);
-        return new Replica<>(id, node, new FutureBridge(node.loop()), startup);
+        return of(id, RunningNode.of(host, id), startup.service());
+    }
+
+    /**
+     * Starts a further group in this replica's node, with a machine, a log and a leader of its own. The groups of a node
+     * share its port, its connections and its syncs, so it can have a thousand. Commands of different groups are not
+     * ordered relative to each other.
+     *
+     * <p>The set of groups is not replicated: add a group at each of its members, and again after every start. A new
+     * group is founded by the node's peers, unless the node was started with {@code --join}. Members are added and
+     * removed for each group separately. Closing the result stops only that group at this node, and keeps its files.
+     * Closing the node's first replica stops all its groups.
+     *
+     * @param name 1 to 64 ASCII letters, digits, {@code _} and {@code -}, other than {@code raft}
+     * @return the replica of that group. Other programs reach it with {@link Cluster#withGroup}.
+     * @throws IllegalArgumentException if the name is malformed or in use, or the machine cannot be stored
+     * @throws IllegalStateException if the machine or its log cannot be opened, or the node has stopped
+     * @since 0.3.0
+     */
+    public <D, Q, T extends Machine<D, Q>> Replica<D, Q, T> addGroup(String name, ReplicaSpec<D, Q, T> spec) {
+        return addGroup(name, spec, Optional.empty());
+    }
+
+    /**
+     * Starts a further group like {@link #addGroup(String, ReplicaSpec)}, which only the given nodes found. Any other
+     * node waits to be {@linkplain #addMember added}.
+     *
+     * @param founders the ids of nodes, which must be the same at each of them
+     * @since 0.3.0
+     */
+    public <D, Q, T extends Machine<D, Q>> Replica<D, Q, T> addGroup(
+            String name, ReplicaSpec<D, Q, T> spec, List<String> founders) {
+        return addGroup(name, spec, Optional.of(List.copyOf(founders)));
+    }
+
+    private <D, Q, T extends Machine<D, Q>> Replica<D, Q, T> addGroup(
+            String name, ReplicaSpec<D, Q, T> spec, Optional<List<String>> founders) {
+        try {
+            var added = inspect(() -> service.addGroup(name, spec, founders)).join();
+            return of(nodeId, node.part(() -> service.host().stop(added.member())), added);
+        } catch (CompletionException e) {
+            var cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw cause instanceof IllegalArgumentException
+                    ? new IllegalArgumentException(cause.getMessage(), cause)
+                    : new IllegalStateException("the group \"" + name + "\" cannot start: " + cause.getMessage(), cause);
+        }
+    }
+
+    /**
+     * Returns a future of the names of the further groups that have a log at this node, running or not.
+     *
+     * @since 0.3.0
+     */
+    public CompletableFuture<List<String>> storedGroups() {
+        return inspect(service.host()::storedGroups);
+    }
+
+    /**
+     * Deletes the log and the machine's folder of a further group at this node, where its replica must have been closed.
+     * To delete a group for good, do so at every member. If the node stops before the future succeeds, call this again.
+     *
+     * @return a future of whether this node had a log of that group
+     * @since 0.3.0
+     */
+    public CompletableFuture<Boolean> deleteGroup(String name) {
+        return bridge.call(() -> service.host().delete(name));
     }
 
     /**
@@ -184,34 +244,31 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      * written to the log. If no leader confirms the read within 30 seconds, the future fails with an {@link RpcError}.
      *
      * @param reader runs while no command is applied, on the same threads as {@link Machine#apply}. It must not change
-     *     the machine, and must copy any mutable part that it returns. If it throws, the future fails with that
-     *     exception.
+     *     the machine or wait for this replica, and must copy any mutable part that it returns. Whatever it throws
+     *     fails the future.
      */
     public <T extends @Nullable Object> CompletableFuture<T> read(Function<? super S, ? extends T> reader) {
-        // An outcome could carry neither null nor the reader's own exception.
-        Function<S, Supplier<T>> capturing = machine -> {
-            try {
-                T value = reader.apply(machine);
-                return () -> value;
-            } catch (RuntimeException failure) {
-                return () -> {
-                    throw failure;
-                };
-            }
-        };
-        return bridge.call(() -> readUntil(service.node().nowNanos() + ClientCore.DEFAULT_TIMEOUT.toNanos(), capturing))
-                .thenApply(Supplier::get);
+        return this.<T>readIndexed(reader).thenApply(Indexed::value);
     }
 
-    private <T> Promise<T> readUntil(long deadlineNanos, Function<S, T> reader) {
-        var result = new Promise<T>();
+    /**
+     * Reads the machine like {@link #read}, and also returns the index from which a watch can keep the result current.
+     *
+     * @since 0.3.0
+     */
+    public <T extends @Nullable Object> CompletableFuture<Indexed<T>> readIndexed(Function<? super S, ? extends T> reader) {
+        return bridge.call(() -> this.<T>readUntil(service.node().nowNanos() + ClientCore.DEFAULT_TIMEOUT.toNanos(), reader))
+                .thenApply(Attempt::get);
+    }
+
+    private <T extends @Nullable Object> Promise<Attempt<Indexed<T>>> readUntil(
+            long deadlineNanos, Function<? super S, ? extends T> reader) {
+        var result = new Promise<Attempt<Indexed<T>>>();
         service.member().<T>read(reader).whenDone(outcome -> {
-            if (outcome instanceof Outcome.Failed && service.node().nowNanos() - deadlineNanos < 0) {
+            if (outcome instanceof Outcome.Failed && service.node().nowNanos() - deadlineNanos < 0 && !bridge.isEnded()) {
                 service.node()
                         .timers()
-                        .after(
-                                READ_RETRY_DELAY,
-                                () -> readUntil(deadlineNanos, reader).whenDone(result::complete));
+                        .after(READ_RETRY_DELAY, () -> this.<T>readUntil(deadlineNanos, reader).whenDone(result::complete));
             } else {
                 result.complete(outcome);
             }
@@ -235,7 +292,13 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
             tasks.add(thread);
             thread.start();
         }
-        bridge.execute(() -> service.onLeadership(thread::changed));
+        bridge.execute(() -> service.onLeadership(token -> thread.changed(token, whyNotLeading())));
+    }
+
+    private String whyNotLeading() {
+        return service.leader()
+                .map(leader -> leader.equals(nodeId) ? "the machine has halted, or is being rolled back" : leader + " leads")
+                .orElse(nodeId + " has stepped down or lost its majority, and knows no leader");
     }
 
     /** Returns a future of the id of the leader, as far as this replica knows. */
@@ -276,12 +339,12 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
     }
 
     private CompletableFuture<Void> administer(Admin request) {
-        return bridge.call(() -> service.member().admin().serve(request)).thenRun(() -> {});
+        return bridge.call(() -> service.member().admin().serveOrFail(request)).thenRun(() -> {});
     }
 
     /**
      * Makes this replica hand over its leadership, and keeps it from leading until {@link #undrain} or a restart; see
-     * {@link RaftService#drain}. The future succeeds when it no longer leads.
+     * {@link RaftService#drain}. This concerns all groups of the node. The future succeeds when it no longer leads.
      */
     public CompletableFuture<Void> drain() {
         return bridge.call(() -> service.raft().drain()).thenRun(() -> {});
@@ -309,10 +372,10 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
         return ended.copy();
     }
 
-    private List<LeaderThread> stopTasks() {
+    private List<LeaderThread> stopTasks(String reason) {
         synchronized (tasks) {
             isClosing = true;
-            tasks.forEach(LeaderThread::stop);
+            tasks.forEach(task -> task.stop(reason));
             return List.copyOf(tasks);
         }
     }
@@ -325,7 +388,7 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
     @Override
     public void close() {
         try {
-            for (var task : stopTasks()) {
+            for (var task : stopTasks("the replica is being closed")) {
                 if (!task.awaitEnd(TASK_TIMEOUT)) {
                     log.warn("{}: a leader's task has ignored its interrupt for {}", nodeId, TASK_TIMEOUT);
                 }

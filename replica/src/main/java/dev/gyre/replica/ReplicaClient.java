@@ -1,5 +1,7 @@
 package dev.gyre.replica;
 
+import dev.gyre.admin.Cluster;
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
 import dev.gyre.net.NetClient;
 import dev.gyre.net.NetClientOptions;
@@ -8,11 +10,13 @@ import dev.gyre.replica.state.Codecs;
 import dev.gyre.replica.thread.FutureBridge;
 import dev.gyre.replica.thread.NetTransport;
 import dev.gyre.replica.thread.WatchThread;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,9 +40,10 @@ import org.slf4j.LoggerFactory;
  *
  * <h2>Threads</h2>
  *
- * <p>This class is thread-safe, and one instance can serve a whole application. Commands that are in progress at the
- * same time may be applied in any order. A future is completed on a virtual thread of its own, so its callbacks may
- * block. Cancelling a future does not cancel its command.
+ * <p>This class is thread-safe, and one instance can serve a whole application. Its commands are applied in the order in
+ * which they were submitted, and those that wait together travel together. A command that fails does not hold up the
+ * later ones, and is never applied after them. Futures are completed on a virtual thread, and their callbacks may block:
+ * the others are then completed on further threads. Cancelling a future does not cancel its command.
  *
  * @param <C> the type of the commands
  * @param <R> the type of the replies and events
@@ -48,9 +53,11 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
 
     private final FutureBridge bridge;
     private final ClientCore<C, R> core;
+    private final Duration timeout;
     private final Runnable release;
 
-    ReplicaClient(FutureBridge bridge, ClientCore<C, R> core, Runnable release) {
+    ReplicaClient(FutureBridge bridge, ClientCore<C, R> core, Duration timeout, Runnable release) {
+        this.timeout = timeout;
         this.bridge = bridge;
         this.core = core;
         this.release = release;
@@ -60,34 +67,60 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
      * Creates a client without TLS or credentials, for a machine whose commands and replies are JSON. It does not
      * connect until the first request.
      *
-     * @param addresses the addresses at which the members listen, separated by commas
+     * @param addresses the addresses of one or more members, separated by commas. The client discovers the others.
      * @param machine the class of the machine, from which only the types of its commands and replies are taken
      * @throws IllegalArgumentException if an address is malformed, or the types cannot be converted to JSON
      */
     public static <C, R> ReplicaClient<C, R> connect(String addresses, Class<? extends Machine<C, R>> machine) {
-        return connect(addresses, Codecs.of(machine, Optional.empty(), Optional.empty()), NetClientOptions.DEFAULT);
+        return connect(
+ addresses, Wire.MAIN, Codecs.of(machine, Optional.empty(), Optional.empty()), NetClientOptions.DEFAULT, ClientCore.DEFAULT_TIMEOUT);
     }
 
     /**
      * Creates a client with the codecs of {@code spec}, and the TLS configuration and credentials of {@code options}.
-     * It does not connect until the first request, and never creates a machine.
+     * It does not connect until the first request, and never creates a machine. It keeps to the given addresses only if
+     * it does not {@linkplain NetClientOptions#withFollowLeader follow the leader}.
      *
-     * @param addresses the addresses at which the members listen, separated by commas
+     * @param addresses the addresses of one or more members, separated by commas. The client discovers the others.
      * @throws IllegalArgumentException if an address is malformed, or the types cannot be converted to JSON
      */
     public static <C, R> ReplicaClient<C, R> connect(
             String addresses, ReplicaSpec<C, R, ?> spec, NetClientOptions options) {
-        return connect(addresses, spec.codecs(), options);
+        return connect(addresses, Wire.MAIN, spec.codecs(), options, ClientCore.DEFAULT_TIMEOUT);
     }
 
-    private static <C, R> ReplicaClient<C, R> connect(String addresses, Codecs<C, R> codecs, NetClientOptions options) {
-        var transport = new NetTransport(NetClient.to(addresses, ReplicaProtocol.class, options));
-        return new ReplicaClient<>(new FutureBridge(transport), new ClientCore<>(transport, codecs), transport::close);
+    /**
+     * Creates a client with the codecs of {@code spec}, and with the addresses, credentials, timeout and
+     * {@linkplain Cluster#withGroup group} of {@code cluster}. It does not connect until the first request.
+     *
+     * @throws IllegalArgumentException if the types cannot be converted to JSON
+     * @since 0.3.0
+     */
+    public static <C, R> ReplicaClient<C, R> connect(Cluster cluster, ReplicaSpec<C, R, ?> spec) {
+        var options = NetClientOptions.DEFAULT.withCredentials(cluster.credentials());
+        return connect(cluster.addresses(), cluster.group().orElse(Wire.MAIN), spec.codecs(), options, cluster.timeout());
     }
 
-    /** Applies a command exactly once, as {@link #submit(Object, Duration)} does with a timeout of 30 seconds. */
+    private static <C, R> ReplicaClient<C, R> connect(
+            String addresses, String group, Codecs<C, R> codecs, NetClientOptions chosen, Duration timeout) {
+        var options = chosen.withDiscovery(chosen.discoversMembers() || chosen.followsLeader());
+        var transport = new NetTransport(
+                NetClient.to(addresses, Wire.class, options),
+                codecs.json(),
+                () -> NetClient.to(addresses, ReplicaProtocol.class, options));
+        return new ReplicaClient<>(
+                new FutureBridge(transport, transport, () -> false),
+                new ClientCore<>(transport, group, codecs),
+                timeout,
+                transport::close);
+    }
+
+    /**
+     * Applies a command exactly once, as {@link #submit(Object, Duration)} does with this client's timeout. That is 30
+     * seconds, unless it comes from a {@link Cluster}.
+     */
     public final CompletableFuture<R> submit(C command) {
-        return submit(command, ClientCore.DEFAULT_TIMEOUT);
+        return submit(command, timeout);
     }
 
     /**
@@ -98,28 +131,50 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
      * @throws IllegalArgumentException if the timeout is not positive, or the command cannot be encoded
      */
     public final CompletableFuture<R> submit(C command, Duration timeout) {
-        ClientCore.requirePositive(timeout);
-        var encoded = core.encode(command);
-        return bridge.call(() -> core.submit(encoded, timeout));
+        return bridge.submit(core, core.encode(command), ClientCore.requirePositive(timeout));
     }
 
     /**
      * Applies a {@linkplain Machine#isQuery query} to a state that includes every command that was acknowledged before
-     * this call. Nothing is written to the log. The client retries for up to 30 seconds.
+     * this call. Nothing is written to the log. The client retries until its timeout. If the query throws, the future
+     * fails with {@link ErrorCode#ABORT}.
      *
      * @throws IllegalArgumentException if the command cannot be encoded
      */
     public final CompletableFuture<R> query(C command) {
         var encoded = core.encode(command);
-        return bridge.call(() -> core.query(encoded, ClientCore.DEFAULT_TIMEOUT));
+        return bridge.call(() -> core.query(encoded, timeout).map(Indexed::value));
     }
 
     /**
-     * Returns a future of the index of the latest entry. A {@linkplain #watch watch} after this index receives the
+     * Applies a query like {@link #query}, and also returns the index from which a watch can keep its result current.
+     *
+     * @throws IllegalArgumentException if the command cannot be encoded
+     * @since 0.3.0
+     */
+    public final CompletableFuture<Indexed<R>> queryIndexed(C command) {
+        var encoded = core.encode(command);
+        return bridge.call(() -> core.query(encoded, timeout));
+    }
+
+    /**
+     * Registers a listener for the end of this client's {@linkplain Context#session session}, when it has expired or
+     * been evicted, or the state has been restored. Whatever the machine has {@linkplain Machine#sessionEnded tied to it}
+     * is then gone. The client notices this when it next uses the session, and opens a new one for further commands.
+     *
+     * @param listener receives the id of the session, on a virtual thread of its own
+     * @since 0.3.0
+     */
+    public final void onSessionEnd(LongConsumer listener) {
+        bridge.execute(() -> core.onSessionEnd(session -> Thread.startVirtualThread(() -> listener.accept(session))));
+    }
+
+    /**
+     * Returns a future of the index of the latest command. A {@linkplain #watch watch} after this index receives the
      * events of all commands that are submitted once the future has completed.
      */
     public final CompletableFuture<Long> index() {
-        return bridge.call(() -> core.index(ClientCore.DEFAULT_TIMEOUT));
+        return bridge.call(() -> core.index(timeout));
     }
 
     /**
@@ -132,7 +187,7 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
      * }</pre>
      *
      * @param prefix the beginning of the topics to watch; the empty string matches all
-     * @param after the index after which the events start: 0, or one from {@link #index}, {@link Watch#index} or
+     * @param after the index after which the events start: 0, or one from {@link #index}, {@link Indexed}, {@link Watch#index} or
      *     {@link Context#index}
      * @throws IllegalArgumentException if {@code after} is negative
      */
@@ -150,7 +205,7 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
     @Override
     public void close() {
         try {
-            bridge.call(core::closeSession).join();
+            bridge.call(core::close).join();
         } catch (CompletionException e) {
             log.debug("the session could not be closed, and will expire instead", e);
         }

@@ -1,5 +1,7 @@
 package dev.gyre.replica;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
@@ -8,7 +10,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The messages between clients and replicas. Java programs use a {@link ReplicaClient} instead, and name this type only
+ * The JSON messages between clients and replicas. Java programs use a {@link ReplicaClient} instead, and name this type only
  * to start a {@link ReplicaService}. Programs in other languages send these messages as JSON lines or over HTTP:
  *
  * <pre>
@@ -83,10 +85,10 @@ public sealed interface ReplicaProtocol {
     /**
      * The machine's reply.
      *
-     * @param index the index of the log entry at which the command was applied
+     * @param index the {@linkplain Context#index index} of the command, or for a query that of the last command
      * @param reply the result of {@link Machine#apply}
      */
-    record Applied(long index, Encoded reply) implements ReplicaProtocol {}
+    record Applied(long index, @JsonSetter(nulls = Nulls.SET) Encoded reply) implements ReplicaProtocol {}
 
     /**
      * The final refusal of a command. Unlike after an error reply, a retry is pointless.

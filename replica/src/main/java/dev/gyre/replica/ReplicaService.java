@@ -4,6 +4,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
@@ -13,9 +14,9 @@ import dev.gyre.raft.replicated.Admin;
 import dev.gyre.replica.client.ClientCore;
 import dev.gyre.replica.client.LocalTransport;
 import dev.gyre.replica.node.Member;
-import dev.gyre.replica.state.ReplicatedState;
-import java.io.Closeable;
-import java.io.IOException;
+import dev.gyre.replica.node.ReplicaNode;
+import dev.gyre.replica.state.Codecs;
+import dev.gyre.replica.state.Program;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +32,7 @@ import java.util.function.Function;
  * var simulation = Simulation.of(ReplicaProtocol.class, ReplicaService.factory(spec));
  * }</pre>
  *
- * <p>It serves the {@link ReplicaProtocol} and the {@link Admin} protocol, except for backups. A node whose arguments
+ * <p>It serves the {@link ReplicaProtocol} and the {@link Admin} protocol. A node whose arguments
  * include {@code --join} waits to be added to an existing group. A simulation compares the states of the replicas, and
  * fails if they differ.
  *
@@ -44,7 +45,7 @@ import java.util.function.Function;
  */
 public final class ReplicaService<C, R, S extends Machine<C, R>> implements Service<ReplicaProtocol, Runnable> {
     private final NodeContext<ReplicaProtocol, Runnable> node;
-    private final ReplicatedState<C, R, S> state;
+    private final ReplicaNode host;
     private final Member<C, R, S> member;
     private final ClientCore<C, R> client;
 
@@ -54,30 +55,48 @@ public final class ReplicaService<C, R, S extends Machine<C, R>> implements Serv
      *
      * @throws IllegalArgumentException if the machine, its commands or its replies have a type that cannot be stored
      * @throws StorageException if the log on disk cannot be used, for example because it belongs to another node
-     * @throws UncheckedIOException if a {@link DiskMachine} cannot report its last commit
+     * @throws UncheckedIOException if a {@link DiskMachine} cannot continue from its last commit
      */
     public ReplicaService(NodeContext<ReplicaProtocol, Runnable> node, ReplicaSpec<C, R, S> spec) {
-        this(node, spec, state -> {});
+        this(node, new ReplicaNode(node), spec.program(), spec);
     }
 
-    /** @param opened receives what has to be closed when the node ends, even if this constructor fails */
-    ReplicaService(NodeContext<ReplicaProtocol, Runnable> node, ReplicaSpec<C, R, S> spec, Consumer<Closeable> opened) {
+    private ReplicaService(
+            NodeContext<ReplicaProtocol, Runnable> node,
+            ReplicaNode host,
+            Program<C, R, S> program,
+            ReplicaSpec<C, R, S> spec) {
+        this(node, host, host.startMain(program, spec.settings(program)), program.codecs());
+    }
+
+    private ReplicaService(
+            NodeContext<ReplicaProtocol, Runnable> node, ReplicaNode host, Member<C, R, S> member, Codecs<C, R> codecs) {
         this.node = node;
-        var codecs = spec.codecs();
-        state = spec.open(node, codecs);
-        opened.accept(state::close);
-        try {
-            member = new Member<>(node, codecs, state, spec.settings(codecs));
-        } catch (IOException e) {
-            throw new UncheckedIOException("the machine cannot read its last commit: " + e.getMessage(), e);
-        }
-        client = new ClientCore<>(new LocalTransport(node, member::serve), codecs);
+        this.host = host;
+        this.member = member;
+        client = new ClientCore<>(new LocalTransport(node, member::serveLocally), member.address(), codecs);
     }
 
     /** Returns a factory of replicas, for a simulation or a host. */
     public static <C, R, S extends Machine<C, R>> ServiceFactory<ReplicaProtocol, Runnable> factory(
             ReplicaSpec<C, R, S> spec) {
         return node -> new ReplicaService<>(node, spec);
+    }
+
+    /**
+     * Starts a further group in this node, as {@link Replica#addGroup(String, ReplicaSpec)} does, and returns its replica.
+     * The node's first service receives the events for both.
+     *
+     * @since 0.3.0
+     */
+    public <D, Q, T extends Machine<D, Q>> ReplicaService<D, Q, T> addGroup(String name, ReplicaSpec<D, Q, T> spec) {
+        return addGroup(name, spec, Optional.empty());
+    }
+
+    <D, Q, T extends Machine<D, Q>> ReplicaService<D, Q, T> addGroup(
+            String name, ReplicaSpec<D, Q, T> spec, Optional<List<String>> founders) {
+        var program = spec.program();
+        return new ReplicaService<>(node, host, host.start(name, founders, program, spec.settings(program)), program.codecs());
     }
 
     /** Returns the client through which this node submits commands of its own, with all roles. */
@@ -90,7 +109,9 @@ public final class ReplicaService<C, R, S extends Machine<C, R>> implements Serv
      * {@link ErrorCode#TEMPORARILY_UNAVAILABLE} if no leader confirms the read in time.
      */
     public <T> Promise<T> read(Function<? super S, ? extends T> reader) {
-        return node.guarded(member.read(reader));
+        return node.guarded(member.<T>read(reader)
+                .then(result -> Promise.of(result.flatMap(
+                        attempt -> Outcome.attempt(() -> attempt.get().value())))));
     }
 
     /**
@@ -121,10 +142,14 @@ public final class ReplicaService<C, R, S extends Machine<C, R>> implements Serv
     @Override
     public void step(Event<ReplicaProtocol, Runnable> event, Network<ReplicaProtocol> network) {
         switch (event) {
-            case Event.Received(var message) -> member.receive(message, network);
+            case Event.Received(var message) -> host.receive(message, network);
             case Event.Signal(var action) -> action.run();
-            case Event.EndOfInput() -> member.shutDown();
+            case Event.EndOfInput() -> host.shutDown();
         }
+    }
+
+    ReplicaNode host() {
+        return host;
     }
 
     Member<C, R, S> member() {

@@ -1,13 +1,12 @@
 package dev.gyre.replica;
 
-import dev.gyre.core.NodeContext;
+import dev.gyre.core.ErrorCode;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.replica.node.MemberSettings;
 import dev.gyre.replica.state.Codecs;
-import dev.gyre.replica.state.MachineHolder;
-import dev.gyre.replica.state.ReplicatedState;
+import dev.gyre.replica.state.Program;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -54,6 +54,8 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
     private Duration sessionTimeout = Duration.ofHours(1);
     private Duration hashInterval = Duration.ofMinutes(1);
     private int eventHistoryBytes = 4 << 20;
+    private OptionalLong quotaBytes = OptionalLong.empty();
+    private Optional<Boolean> rollsBack = Optional.empty();
 
     private ReplicaSpec(Class<S> type, Function<Optional<Path>, S> factory) {
         this.type = type;
@@ -76,8 +78,8 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
      * Returns the default definition of a machine.
      *
      * @param type the class of the machine, which must name its types of commands and replies in its declaration
-     * @param factory creates the machine, once for each start of a replica. A machine in memory must have the same
-     *     initial state at all members.
+     * @param factory creates a new machine: at each start of a replica, and to restore or roll back its state. It may be
+     *     called on any thread. A machine in memory must have the same initial state at all members.
      */
     public static <C, R, S extends Machine<C, R>> ReplicaSpec<C, R, S> of(Class<S> type, Supplier<S> factory) {
         return new ReplicaSpec<>(type, folder -> factory.get());
@@ -87,16 +89,16 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
      * Returns the default definition of a machine that keeps its files beside the log, so that they are copied and
      * deleted together. The node must have a data folder. A simulated node has none, so use {@link #of} there.
      *
-     * @param factory opens the machine in the folder {@code machine} of the node's data folder, which exists
+     * @param factory opens the machine in a folder of the node's data folder, which exists: {@code machine}, or
+     *     {@code machine-NAME} for a {@linkplain Replica#addGroup further group}
      */
     public static <C, R, S extends DiskMachine<C, R>> ReplicaSpec<C, R, S> onDisk(
             Class<S> type, Function<Path, S> factory) {
-        return new ReplicaSpec<>(type, dataFolder -> {
-            var folder = dataFolder
+        return new ReplicaSpec<>(type, machineFolder -> {
+            var folder = machineFolder
                     .orElseThrow(() -> new IllegalArgumentException(type.getSimpleName()
                             + " keeps its state on disk, but the node has no data folder: set one with"
-                            + " NetSettings.dataIn or --data-dir"))
-                    .resolve("machine");
+                            + " NetSettings.dataIn or --data-dir"));
             try {
                 return factory.apply(Files.createDirectories(folder));
             } catch (IOException e) {
@@ -115,6 +117,8 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
         copy.sessionTimeout = sessionTimeout;
         copy.hashInterval = hashInterval;
         copy.eventHistoryBytes = eventHistoryBytes;
+        copy.quotaBytes = quotaBytes;
+        copy.rollsBack = rollsBack;
         change.accept(copy);
         return copy;
     }
@@ -188,8 +192,7 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
 
     /**
      * Returns a copy that retains about {@code bytes} of the latest events for watches; the default is 4 MiB. A watch
-     * that falls further behind fails. The history is part of every snapshot, and of every commit of a
-     * {@link DiskMachine}.
+     * that falls further behind fails. The history is part of every snapshot.
      *
      * @throws IllegalArgumentException unless {@code bytes} is between 1 and 256 MiB
      */
@@ -198,6 +201,35 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
             throw new IllegalArgumentException("the event history must have 1 byte to 256 MiB, but was " + bytes);
         }
         return with(copy -> copy.eventHistoryBytes = bytes);
+    }
+
+    /**
+     * Returns a copy with the given quota. While the state is larger, the leader refuses commands that can
+     * {@linkplain Machine#growthOf add to it}, with {@link ErrorCode#ABORT}. The default is a third of the heap for a
+     * machine in memory, and none for a {@link DiskMachine}. The flag {@code --state-quota} takes precedence.
+     *
+     * @param bytes the size of the state, or 0 for no quota. For JSON, that is an estimate of the heap that it takes, and
+     *     for another codec the size of a snapshot.
+     * @throws IllegalArgumentException if {@code bytes} is negative
+     * @since 0.3.0
+     */
+    public ReplicaSpec<C, R, S> withQuota(long bytes) {
+        if (bytes < 0) {
+            throw new IllegalArgumentException("the quota must not be negative, but was " + bytes);
+        }
+        return with(copy -> copy.quotaBytes = OptionalLong.of(bytes));
+    }
+
+    /**
+     * Returns a copy that does or does not recover from an unexpected exception in {@link Machine#apply}. With a
+     * rollback, the group refuses the command with {@link ErrorCode#ABORT}, and each replica rebuilds its state from its
+     * last snapshot or commit. Without one, the replica stops. The default is to roll back, except in a simulation, where
+     * such an exception is a bug to be reported.
+     *
+     * @since 0.3.0
+     */
+    public ReplicaSpec<C, R, S> withRollback(boolean rollsBack) {
+        return with(copy -> copy.rollsBack = Optional.of(rollsBack));
     }
 
     private static void requireWithin(String name, Duration value, Duration min) {
@@ -210,14 +242,14 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
         return Codecs.of(type, commandCodec, replyCodec);
     }
 
-    /** Creates the machine and the state around it. */
-    ReplicatedState<C, R, S> open(NodeContext<?, ?> node, Codecs<C, R> codecs) {
+    Program<C, R, S> program() {
+        var codecs = codecs();
         int supportedVersion = Math.max(version.orElse(1), codecs.highestVersion());
-        var machine = MachineHolder.of(type, factory.apply(node.storage().folder()), snapshotCodec, codecs);
-        return new ReplicatedState<>(machine, codecs, supportedVersion, eventHistoryBytes);
+        return new Program<>(type, factory, codecs, snapshotCodec, supportedVersion, eventHistoryBytes);
     }
 
-    MemberSettings settings(Codecs<C, R> codecs) {
-        return new MemberSettings(raftSettings, version.orElse(codecs.highestVersion()), sessionTimeout, hashInterval);
+    MemberSettings settings(Program<C, R, S> program) {
+        return new MemberSettings(
+                raftSettings, version.orElse(program.version()), sessionTimeout, hashInterval, quotaBytes, rollsBack);
     }
 }

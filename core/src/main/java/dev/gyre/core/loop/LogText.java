@@ -13,7 +13,7 @@ public final class LogText {
     }
 
     /** Returns {@code text}, or its beginning followed by its length if it is long. */
-    static String truncate(String text) {
+    public static String truncate(String text) {
         if (text.length() <= MAX_LENGTH) {
             return text;
         }

@@ -7,8 +7,9 @@ import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
+import dev.gyre.raft.admin.AdministeredGroup;
+import dev.gyre.raft.admin.NodeAdmin;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -26,10 +27,10 @@ import java.util.function.Supplier;
  * <p>All methods must be called on the node's thread.
  */
 public final class GroupAdmin {
-    private final AdminService service;
+    private final AdministeredGroup group;
 
-    private GroupAdmin(AdminService service) {
-        this.service = service;
+    private GroupAdmin(AdministeredGroup group) {
+        this.group = group;
     }
 
     /**
@@ -44,13 +45,7 @@ public final class GroupAdmin {
      */
     public static GroupAdmin embed(
             NodeContext<?, ?> node, RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems) {
-        var service = node.<Admin, Runnable, AdminService>embed(
-                Admin.class, part -> new AdminService(part, raft, options, problems));
-        node.<Replicas, Void, ReplicaStatusService>embed(Replicas.class, part -> new ReplicaStatusService(raft));
-        node.<Maintenance, Void, MaintenanceService>embed(
-                Maintenance.class,
-                part -> new MaintenanceService(part, raft, options.settings().timing()));
-        return new GroupAdmin(service);
+        return new GroupAdmin(NodeAdmin.embed(node, raft, options, problems).main());
     }
 
     /**
@@ -59,11 +54,7 @@ public final class GroupAdmin {
      * carried out, even if the leader's reply is lost. Other events are ignored.
      */
     public void onEvent(RaftEvent<?> event) {
-        if (event instanceof RaftEvent.LeaderChanged<?> changed) {
-            service.leaderRequests().leaderChanged(changed.leader());
-        } else if (event instanceof RaftEvent.MembershipChanged<?> changed && changed.isSettled()) {
-            service.leaderRequests().membershipSettled(changed.members());
-        }
+        group.onEvent(event);
     }
 
     /**
@@ -74,21 +65,11 @@ public final class GroupAdmin {
      *     {@link RpcError}, that error is sent as the reply to the message that is being handled
      */
     public Promise<Admin> serve(Admin request) {
-        return service.serveOrFail(request);
+        return group.serveOrFail(request);
     }
 
     /** Returns what needs an operator's attention: the problems of the group, then those of the enclosing service. */
     public List<String> problems() {
-        return service.problems();
-    }
-
-    /** Serves a request like {@link #serve}, but throws the {@link RpcError} if it is refused immediately. */
-    Promise<Admin> serveOrThrow(Admin request) {
-        return service.serve(request, true);
-    }
-
-    /** Enables backups and restores, which the object that {@code factory} creates carries out, and returns it. */
-    <T extends StateAdmin> T manageState(Function<NodeContext<Admin, Runnable>, T> factory) {
-        return service.manageState(factory);
+        return group.problems();
     }
 }

@@ -1,17 +1,18 @@
 package dev.gyre.raft.replicated;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.host.Flags;
 import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The flags that every {@link ReplicatedNode} reads from the arguments of its node.
+ * The flags that every {@code Replica} and {@link ReplicatedNode} reads from the arguments of its node.
  *
  * <ul>
  *   <li>{@code --join} starts a node that is not a member yet and waits to be added. It has no effect once the node has
  *       a log.
  *   <li>{@code --state-quota SIZE}, such as {@code 512MiB}, is the size of the state above which requests that add to it
- *       are refused. The default is an eighth of the heap, and 0 means no quota.
+ *       are refused. 0 means no quota. The default of a {@code ReplicatedNode} is an eighth of the heap.
  * </ul>
  *
  * <p>A program that refuses unknown flags declares these with {@code Flags.orExit(args, ReplicaFlags::read)}.
@@ -47,8 +48,13 @@ public final class ReplicaFlags {
         return new ReplicaFlags(flags.isOn(JOIN), quota < 0 ? OptionalLong.empty() : OptionalLong.of(quota));
     }
 
-    /** Finds the flags among the arguments of a node, and ignores all others, which belong to the service. */
-    static ReplicaFlags in(List<String> arguments) {
+    /**
+     * Finds the flags among the arguments of a node, and ignores all others, which belong to the service.
+     *
+     * @hidden
+     */
+    @Internal
+    public static ReplicaFlags in(List<String> arguments) {
         var quota = OptionalLong.empty();
         for (int i = 0; i < arguments.size(); i++) {
             var word = arguments.get(i);
@@ -74,9 +80,19 @@ public final class ReplicaFlags {
         return isJoining;
     }
 
-    /** Returns the quota of a node with this much memory, or {@link Long#MAX_VALUE} if it has none. */
+    /** Returns the quota of a {@link ReplicatedNode} with this much memory. */
     long quotaBytes(long memoryBytes) {
-        long bytes = quotaBytes.orElse(memoryBytes / DEFAULT_HEAP_SHARE);
+        return quotaOr(memoryBytes / DEFAULT_HEAP_SHARE);
+    }
+
+    /**
+     * Returns the quota of the flag, or else the given one. The result is {@link Long#MAX_VALUE} if that is 0.
+     *
+     * @hidden
+     */
+    @Internal
+    public long quotaOr(long defaultBytes) {
+        long bytes = quotaBytes.orElse(defaultBytes);
         return bytes == 0 ? Long.MAX_VALUE : bytes;
     }
 }

@@ -2,7 +2,6 @@ package dev.gyre.raft.replicated;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
-import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
@@ -15,26 +14,32 @@ import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftEvent.Committed;
-import dev.gyre.raft.RaftEvent.LeaderChanged;
-import dev.gyre.raft.RaftEvent.MembershipChanged;
 import dev.gyre.raft.RaftEvent.ProposalFailed;
 import dev.gyre.raft.RaftEvent.ProposalUnknown;
-import dev.gyre.raft.RaftEvent.RestoreSnapshot;
-import dev.gyre.raft.RaftEvent.SnapshotRequested;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
+import dev.gyre.raft.adapter.CommandCodec;
+import dev.gyre.raft.adapter.ControlCodec;
+import dev.gyre.raft.adapter.JsonState;
+import dev.gyre.raft.admin.AdministeredGroup;
+import dev.gyre.raft.admin.NodeAdmin;
+import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RaftSettings;
+import dev.gyre.raft.engine.Control;
+import dev.gyre.raft.engine.Engine;
+import dev.gyre.raft.engine.StateQuota;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A service that runs one replica of a {@link StateMachine}. Start the same service on several nodes, usually three or
- * five. They form a Raft group, which serves clients as long as a majority of the nodes can reach each other.
+ * five. They form a Raft group, which serves clients as long as a majority of the nodes can reach each other. It is for
+ * a service with a protocol of its own, such as a Maelstrom workload. Applications are better served by
+ * {@code dev.gyre.replica.Replica}, which runs on the same engine, and also applies each command exactly once.
  *
  * <pre>{@code
  * sealed interface Msg {
@@ -96,17 +101,17 @@ import org.slf4j.LoggerFactory;
  * @param <S> the record that holds the state
  */
 public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, RaftEvent<Command<M>>> {
-    private static final Logger log = LoggerFactory.getLogger(ReplicatedNode.class);
-
-    private final String nodeId;
     private final String group;
     private final ControlCodec<M> codec;
-    private final Replica<M, S> replica;
+    private final JsonState<M, S> state;
+    private final StateQuota quota;
     private final RaftService<Command<M>> raft;
-    private final GroupAdmin admin;
-    private final StateEncoder encoder;
-    private final Restores<M, S> restores;
+    private final AdministeredGroup admin;
+    private final Engine engine;
     private final SimulationHooks hooks;
+
+    /** The result of the step of a restore that was delivered last. */
+    private Promise<Control.Result> lastControl = new Promise<>();
 
     /**
      * Creates a replica with the default settings, which then reads its log and contacts its peers. Call this from the
@@ -152,25 +157,38 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
             UnaryOperator<RaftOptions<Command<M>>> change) {
         var flags = ReplicaFlags.in(node.arguments());
         var chosen = change.apply(RaftOptions.of(new CommandCodec<>(messages)));
-        nodeId = node.nodeId();
         group = chosen.group();
         codec = new ControlCodec<>(chosen.codec());
         var options = withCodec(flags.isJoining() ? chosen.members(Membership.NONE) : chosen, codec);
         // A group in memory may start again from index 1, so its states cannot be compared by index.
         hooks = options.durability().isDurable() ? SimulationHooks.of(node) : SimulationHooks.NONE;
-        replica = new Replica<>(node, group, messages, states, first, flags.quotaBytes(node.memoryBytes()));
-        node.requireRoles(request -> replica.state().isRead(request) ? Role.READ : Role.WRITE);
+        state = new JsonState<>(messages, states, first);
+        quota = new StateQuota(flags.quotaBytes(node.memoryBytes()), state::measure, node::nowNanos);
+        node.requireRoles(request -> state.machine().isRead(request) ? Role.READ : Role.WRITE);
         raft = RaftService.embed(node, options, Function.identity());
-        admin = GroupAdmin.embed(node, raft, options, this::problems);
-        var stateAdmin = admin.manageState(part -> new ReplicaStateAdmin<>(part, raft, options, replica));
-        encoder = stateAdmin.encoder();
-        restores = stateAdmin.restores();
-        raft.restoreWithIndexBy(restores::read, this::restore);
+        admin = NodeAdmin.embed(node, raft, options, this::problems).main();
+        try {
+            engine = new Engine(group, raft, admin, state, quota, new Driver());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private final class Driver implements Engine.Driver {
+        @Override
+        public Promise<Control.Result> propose(Control control) {
+            // Raft completes its promise directly after it has delivered the entry.
+            return Promises.andThen(raft.submit(ControlCodec.commandOf(control)), index -> lastControl);
+        }
+
+        @Override
+        public void restored(long index) {
+            hooks.restored(group, index, state.machine());
+        }
     }
 
     private List<String> problems() {
-        return Stream.concat(replica.problems().stream(), restores.problems().stream())
-                .toList();
+        return engine.problems();
     }
 
     private static <M> RaftOptions<Command<M>> withCodec(RaftOptions<Command<M>> options, ControlCodec<M> codec) {
@@ -198,7 +216,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
      *     leader confirms the read in time
      */
     protected final Promise<byte[]> copyOfState() {
-        return encoder.linearizableCopy().map(byte[]::clone);
+        return engine.copyOfState();
     }
 
     /**
@@ -211,7 +229,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
      * @throws RpcError if the request is refused immediately
      */
     protected final Promise<Admin> administer(Admin request) {
-        return admin.serveOrThrow(request);
+        return admin.serve(request, true);
     }
 
     /** Handles a client's request or an event of the Raft group. Only the host calls this method. */
@@ -226,76 +244,67 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
 
     private void receive(Message<M> message, Network<M> network) {
         var request = message.payload();
-        if (replica.state().isRead(request)) {
-            raft.read().whenDone(index -> {
-                index.orThrow();
-                network.reply(message, replica.state().serve(request));
+        if (state.machine().isRead(request)) {
+            engine.readCurrent(() -> state.machine().serve(request))
+                    .whenDone(reply -> network.reply(message, reply.orThrow().get()));
+        } else if (quota.isExceeded()) {
+            var admitted = engine.read(() -> {
+                quota.admit(request, state.machine().growthOf(request));
+                return new Command<>(message.request(), request);
             });
+            admin.node().guarded(admitted).whenDone(command -> raft.propose(command.orThrow().get()));
         } else {
-            replica.admit(request);
             raft.propose(new Command<>(message.request(), request));
         }
     }
 
     private void follow(RaftEvent<Command<M>> event, Network<M> network) {
         switch (event) {
-            case Committed(var index, var term, var command, var here) -> {
-                apply(index, command, here, network);
-                hooks.applied(group, index, replica.state());
-            }
+            case Committed(var index, var term, var command, var here) -> apply(index, command, here, network);
             case ProposalFailed<Command<M>> failed ->
-                refuse(failed.entry(), raft.code(failed), failed.reason(), network);
-            case ProposalUnknown(var command, var why) -> refuse(command, ErrorCode.TIMEOUT, why, network);
-            case SnapshotRequested(var index) -> encoder.copy().whenDone(this::snapshot);
-            case RestoreSnapshot<?> unexpected ->
-                throw new InvariantViolation("a snapshot has bypassed the registered reader");
-            case LeaderChanged<?> changed -> admin.onEvent(changed);
-            case MembershipChanged<?> changed -> admin.onEvent(changed);
+                network.reply(failed.entry().client(), raft.code(failed), failed.reason());
+            case ProposalUnknown(var command, var why) -> network.reply(command.client(), ErrorCode.TIMEOUT, why);
+            default -> engine.onEvent(event);
         }
-    }
-
-    private void snapshot(Outcome<StateEncoder.Copy> encoded) {
-        try {
-            var copy = encoded.orThrow();
-            raft.snapshot(copy.index(), restores.snapshotOf(copy.index(), copy.json()));
-        } catch (RpcError unrestorable) {
-            // The node keeps its log and continues to serve. Raft asks again when the log has grown further.
-            log.error("{} at index {}: {}", nodeId, raft.status().appliedIndex(), unrestorable.text());
-        }
-    }
-
-    private void restore(Restores.Contents<S> snapshot, long index) {
-        restores.restore(snapshot);
-        hooks.restored(group, index, replica.state());
     }
 
     private void apply(long index, Command<M> command, boolean here, Network<M> network) {
-        var entry = ControlCodec.controlOf(command);
-        if (entry != null) {
-            var outcome = restores.apply(index, entry.control());
-            if (here) {
-                restores.answer(entry, outcome);
-            }
+        var control = ControlCodec.controlOf(command);
+        if (control != null) {
+            var result = new Promise<Control.Result>();
+            lastControl = result;
+            engine.applyControl(index, control, () -> {}, outcome -> {
+                hooks.applied(group, index, state.machine());
+                result.complete(outcome);
+            });
             return;
         }
-        try {
-            var reply = replica.apply(command.request(), codec.takeAppliedBytes());
+        long bytes = codec.takeAppliedBytes();
+        engine.apply(index, () -> serve(command.request(), bytes), result -> {
+            hooks.applied(group, index, state.machine());
             if (here) {
-                network.reply(command.client(), reply);
+                switch (result.orElseGet(Engine::skipped)) {
+                    case Outcome.Ok<M>(var reply) -> network.reply(command.client(), reply);
+                    case Outcome.Failed<M>(var refusal) -> network.reply(command.client(), refusal);
+                    case Outcome.Unknown<M>(var refusal) -> network.reply(command.client(), refusal);
+                }
             }
-        } catch (RpcError refusal) {
-            if (here) {
-                network.reply(command.client(), refusal);
-            }
-        }
+        });
     }
 
-    private void refuse(Command<M> command, ErrorCode code, String reason, Network<M> network) {
-        var entry = ControlCodec.controlOf(command);
-        if (entry == null) {
-            network.reply(command.client(), code, reason);
-        } else {
-            restores.answer(entry, Outcome.of(new RpcError(code, reason)));
+    private Outcome<M> serve(M request, long bytes) {
+        var machine = state.machine();
+        boolean isTrial = quota.isExceeded() && quota.beginTrial(request, machine.growthOf(request));
+        try {
+            return new Outcome.Ok<>(machine.serve(request));
+        } catch (RpcError refusal) {
+            return Outcome.of(refusal);
+        } finally {
+            if (isTrial) {
+                quota.endTrial(request);
+            } else {
+                quota.applied(1, bytes);
+            }
         }
     }
 }

@@ -3,6 +3,7 @@ package dev.gyre.raft.session;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SequencedMap;
 import java.util.function.Supplier;
 
@@ -403,5 +404,52 @@ public final class Sessions<A> {
     /** Returns whether a session has been registered and has neither expired nor been closed. */
     public boolean isOpen(long session) {
         return sessions.containsKey(session);
+    }
+
+    /**
+     * Returns the ids of the open sessions, the longest idle first.
+     *
+     * @since 0.3.0
+     */
+    public List<Long> ids() {
+        return List.copyOf(sessions.keySet());
+    }
+
+    /**
+     * Returns the id of the session that has been idle longest, if any is open.
+     *
+     * @since 0.3.0
+     */
+    public OptionalLong longestIdle() {
+        return sessions.isEmpty()
+                ? OptionalLong.empty()
+                : OptionalLong.of(sessions.firstEntry().getKey());
+    }
+
+    /**
+     * Returns the session time at which the next session expires unless it is used, or {@link Long#MAX_VALUE}.
+     *
+     * @since 0.3.0
+     */
+    public long nextExpiryNanos() {
+        if (sessions.isEmpty()) {
+            return Long.MAX_VALUE;
+        }
+        long lastUsedNanos = sessions.firstEntry().getValue().lastUsedNanos();
+        return lastUsedNanos + Math.min(settings.idleTimeoutNanos(), Long.MAX_VALUE - 1 - lastUsedNanos) + 1;
+    }
+
+    /**
+     * Returns whether a request would run ahead of its predecessor, which is neither answered nor acknowledged. A state
+     * machine that refuses such requests for now applies those of each session in the order of their numbers.
+     *
+     * @since 0.3.0
+     */
+    public boolean isAhead(SessionRequest request) {
+        var session = sessions.get(request.session());
+        long previous = request.sequence() - 1;
+        return session != null
+                && previous > Math.max(request.acknowledged(), session.acknowledged())
+                && session.answer(previous) == null;
     }
 }

@@ -18,6 +18,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
+import dev.gyre.raft.adapter.CommandCodec;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.Limits;
 import dev.gyre.raft.core.RaftSettings;

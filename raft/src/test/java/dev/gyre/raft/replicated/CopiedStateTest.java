@@ -1,9 +1,7 @@
 package dev.gyre.raft.replicated;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gyre.core.Monitoring;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
@@ -68,29 +66,5 @@ class CopiedStateTest {
     @Test
     void simulatorReportsASharedCopy() {
         assertThatThrownBy(() -> simulate(true, 1, 5)).hasMessageContaining("state.all is of size");
-    }
-
-    @Test
-    void quotaCountsTheWritesThatFollowedTheCopy() {
-        var quota = new StateQuota(10_000, () -> 20_000, () -> 0, Monitoring.NONE, "raft");
-        var mark = quota.mark();
-        quota.applied(4_000);
-        quota.measuredAt(mark, 5_000);
-        assertThat(quota.lastSizeBytes()).isEqualTo(5_000);
-
-        quota.applied(1_000);
-
-        assertThat(quota.isExceeded()).isTrue();
-    }
-
-    @Test
-    void sizeOfACopyDoesNotReplaceALaterMeasurement() {
-        var quota = new StateQuota(10_000, () -> 0, () -> 0, Monitoring.NONE, "raft");
-        var mark = quota.mark();
-        quota.measured(20_000);
-
-        quota.measuredAt(mark, 5_000);
-
-        assertThat(quota.isExceeded()).isTrue();
     }
 }

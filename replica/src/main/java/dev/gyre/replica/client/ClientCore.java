@@ -4,17 +4,21 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
-import dev.gyre.replica.Encoded;
+import dev.gyre.replica.Indexed;
 import dev.gyre.replica.Published;
-import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.state.Codecs;
+import dev.gyre.replica.wire.Answer;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
- * The requests of one client, with the conversion between the application's values and the protocol.
+ * The requests of one client, with the conversion between the application's values and the protocol. Unless a method
+ * says otherwise, it must be called on the transport's thread.
  *
  * @param <C> the type of the commands
  * @param <R> the type of the replies and events
@@ -35,13 +39,16 @@ public final class ClientCore<C, R> {
     public record Poll<R>(Promise<Page<R>> page, Runnable cancel) {}
 
     private final Transport transport;
+    private final String group;
     private final Codecs<C, R> codecs;
-    private final Session session;
+    private final Commands commands;
 
-    public ClientCore(Transport transport, Codecs<C, R> codecs) {
+    /** @param group the name of the group in requests */
+    public ClientCore(Transport transport, String group, Codecs<C, R> codecs) {
         this.transport = transport;
+        this.group = group;
         this.codecs = codecs;
-        session = new Session(transport);
+        commands = new Commands(transport, group);
     }
 
     /**
@@ -56,40 +63,74 @@ public final class ClientCore<C, R> {
         return timeout;
     }
 
-    /** Encodes a command. Unlike the other methods, this may be called on any thread. */
-    public Encoded encode(C command) {
-        return Encoded.of(command, codecs.commands());
+    public Transport transport() {
+        return transport;
     }
 
-    public Promise<R> submit(Encoded command, Duration timeout) {
-        return convert(session.submit(command, timeout), this::replyIn);
+    /** Encodes a command, on any thread. */
+    public byte[] encode(C command) {
+        return codecs.encodeCommand(command);
     }
 
-    public Promise<R> query(Encoded command, Duration timeout) {
-        return convert(ask(new ReplicaProtocol.Query(command), timeout), this::replyIn);
+    /** Decodes the reply to a command, on any thread. */
+    public Outcome<R> decode(Answer.Applied applied) {
+        return readable(() -> codecs.decodeReply(applied.reply()));
     }
 
-    /** Returns a promise of the index of the latest entry. */
+    private static <T> Outcome<T> readable(Supplier<T> decoder) {
+        try {
+            return new Outcome.Ok<>(decoder.get());
+        } catch (RuntimeException e) {
+            return Outcome.of(new RpcError(ErrorCode.CRASH, "this client cannot read the reply: " + e.getMessage()));
+        }
+    }
+
+    public void submit(Submission submission) {
+        commands.submit(submission);
+    }
+
+    public Promise<R> submit(byte[] command, Duration timeout) {
+        var reply = new Promise<R>();
+        submit(new Submission(command, timeout) {
+            @Override
+            protected void completed(Outcome<Answer.Applied> outcome) {
+                // The application's callback may submit further commands, or throw.
+                transport.soon(() -> reply.complete(outcome.flatMap(ClientCore.this::decode)));
+            }
+        });
+        return reply;
+    }
+
+    /** Registers a listener for the ids of the sessions that end before the client closes them. */
+    public void onSessionEnd(LongConsumer listener) {
+        commands.onSessionEnd(listener);
+    }
+
+    public Promise<Indexed<R>> query(byte[] command, Duration timeout) {
+        return convert(ask(new Wire.Query(group, command), timeout), reply -> {
+            var applied = (Answer.Applied) ((Wire.Answers) reply).answers().getFirst();
+            return new Indexed<>(applied.index(), codecs.decodeReply(applied.reply()));
+        });
+    }
+
+    /** Returns a promise of the index of the latest command. */
     public Promise<Long> index(Duration timeout) {
-        return convert(
-                ask(new ReplicaProtocol.Watch("", OptionalLong.empty()), timeout),
-                reply -> pageIn(reply).index());
+        return convert(ask(new Wire.Watch(group, "", OptionalLong.empty()), timeout), reply -> pageIn(reply).index());
     }
 
     public Poll<R> poll(String prefix, long after) {
-        var request = new ReplicaProtocol.Watch(prefix, OptionalLong.of(after));
-        var exchange = new Exchange(transport, () -> request, WATCH_TIMEOUT);
+        var exchange = new Exchange(transport, new Wire.Watch(group, prefix, OptionalLong.of(after)), WATCH_TIMEOUT);
         return new Poll<>(
                 convert(exchange.start(), this::pageIn),
                 () -> exchange.abandon(new RpcError(ErrorCode.ABORT, "the watch has been closed")));
     }
 
-    public Promise<?> closeSession() {
-        return session.close(CLOSE_TIMEOUT);
+    public Promise<?> close() {
+        return commands.close(CLOSE_TIMEOUT);
     }
 
-    private Promise<ReplicaProtocol> ask(ReplicaProtocol request, Duration timeout) {
-        var exchange = new Exchange(transport, () -> request, Exchange.ATTEMPT_TIMEOUT);
+    private Promise<Wire> ask(Wire.Request request, Duration timeout) {
+        var exchange = new Exchange(transport, request, Exchange.ATTEMPT_TIMEOUT);
         var cancelTimeout = transport.after(
                 timeout,
                 () -> exchange.abandon(new RpcError(
@@ -100,31 +141,17 @@ public final class ClientCore<C, R> {
         return reply;
     }
 
-    private static <T> Promise<T> convert(Promise<ReplicaProtocol> reply, Function<ReplicaProtocol, T> converter) {
-        return reply.then(outcome -> Promise.of(outcome.flatMap(message -> {
-            if (message instanceof ReplicaProtocol.Refused(int number, String text)) {
-                var code = new ErrorCode(number);
-                boolean isInDoubt = code.equals(ErrorCode.TIMEOUT) || code.equals(ErrorCode.CRASH);
-                return Outcome.of(isInDoubt ? new RpcError(code, text) : RpcError.definite(code, text));
-            }
-            try {
-                return new Outcome.Ok<>(converter.apply(message));
-            } catch (IllegalArgumentException | ClassCastException e) {
-                return Outcome.of(
-                        new RpcError(ErrorCode.CRASH, "this client cannot read the reply: " + e.getMessage()));
-            }
-        })));
+    private static <T> Promise<T> convert(Promise<Wire> reply, Function<Wire, T> converter) {
+        return reply.then(outcome -> Promise.of(outcome.flatMap(message ->
+                message instanceof Wire.Answers(var answers) && answers.getFirst() instanceof Answer.Refused refused
+                        ? Outcome.of(refused.toError())
+                        : readable(() -> converter.apply(message)))));
     }
 
-    private R replyIn(ReplicaProtocol message) {
-        return ((ReplicaProtocol.Applied) message).reply().decode(codecs.replies());
-    }
-
-    private Page<R> pageIn(ReplicaProtocol message) {
-        var page = (ReplicaProtocol.WatchOk) message;
+    private Page<R> pageIn(Wire message) {
+        var page = (Wire.Events) message;
         var events = page.events().stream()
-                .map(each ->
-                        new Published<>(each.index(), each.topic(), each.event().decode(codecs.replies())))
+                .map(each -> new Published<>(each.index(), each.topic(), codecs.decodeReply(each.event())))
                 .toList();
         return new Page<>(page.index(), events);
     }

@@ -4,58 +4,43 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
-import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
+import java.util.Optional;
 
 /**
- * One request of a client, which is sent again and again until it gets a reply or a final error, or is given up. The
- * requests of the protocol are idempotent, apart from one that opens a session, where a duplicate merely expires unused.
+ * One request of a client other than a command, which is sent again and again until it gets a reply or a final error, or
+ * is given up. Such requests are idempotent, apart from one that opens a session, where a duplicate merely expires unused.
  */
 final class Exchange {
     /** Longer than a member takes to report that its proposal has timed out. */
     static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
 
-    private static final Duration MIN_BACKOFF = Duration.ofMillis(5);
-
-    /** About an election timeout, so that a new leader is noticed soon. */
-    private static final Duration MAX_BACKOFF = Duration.ofMillis(200);
-
     private final Transport transport;
-    private final Supplier<ReplicaProtocol> request;
+    private final Wire.Request request;
     private final Duration attemptTimeout;
-    private final Predicate<Runnable> postponement;
-    private final Promise<ReplicaProtocol> reply = new Promise<>();
-    private Duration backoff = MIN_BACKOFF;
-    private int attempts;
-    private boolean mayHaveSucceeded;
+    private final Promise<Wire> reply = new Promise<>();
+    private final Backoff backoff = new Backoff();
     private String lastError = "no reply has arrived";
 
-    /** @param request supplies the message for each attempt */
-    Exchange(Transport transport, Supplier<ReplicaProtocol> request, Duration attemptTimeout) {
-        this(transport, request, attemptTimeout, retry -> false);
-    }
-
-    /**
-     * @param postponement is offered the next attempt when one has been refused for now, and returns whether it will run that
-     *     attempt itself, instead of leaving it to the backoff
-     */
-    Exchange(
-            Transport transport,
-            Supplier<ReplicaProtocol> request,
-            Duration attemptTimeout,
-            Predicate<Runnable> postponement) {
-        this.postponement = postponement;
+    Exchange(Transport transport, Wire.Request request, Duration attemptTimeout) {
         this.transport = transport;
         this.request = request;
         this.attemptTimeout = attemptTimeout;
     }
 
+    /** Returns the error of an attempt that is worth repeating. */
+    static Optional<RpcError> passingError(Outcome<?> outcome) {
+        return switch (outcome) {
+            case Outcome.Unknown<?>(var error) -> Optional.of(error);
+            case Outcome.Failed<?>(var error) when error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE) ->
+                Optional.of(error);
+            default -> Optional.empty();
+        };
+    }
+
     /** Sends the first attempt, and returns a promise of the reply, or of the error that a retry cannot cure. */
-    Promise<ReplicaProtocol> start() {
+    Promise<Wire> start() {
         attempt();
         return reply;
     }
@@ -67,15 +52,6 @@ final class Exchange {
         }
     }
 
-    int attempts() {
-        return attempts;
-    }
-
-    /** Returns whether an attempt has had an unknown outcome. */
-    boolean mayHaveSucceeded() {
-        return mayHaveSucceeded;
-    }
-
     String lastError() {
         return lastError;
     }
@@ -84,35 +60,17 @@ final class Exchange {
         if (reply.isDone()) {
             return;
         }
-        attempts++;
-        transport.call(request.get(), attemptTimeout).whenDone(outcome -> {
+        transport.call(request, attemptTimeout).whenDone(outcome -> {
             if (reply.isDone()) {
                 return;
             }
-            switch (outcome) {
-                case Outcome.Unknown<ReplicaProtocol>(var error) -> {
-                    mayHaveSucceeded = true;
-                    lastError = error.text();
-                    retryAfterBackoff();
-                }
-                case Outcome.Failed<ReplicaProtocol>(var error)
-                when error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE) -> refused(error.text());
-                case Outcome.Ok<ReplicaProtocol>(ReplicaProtocol.SessionFull()) ->
-                    refused("the session has no room for more answers");
-                default -> reply.complete(outcome);
+            var error = passingError(outcome);
+            if (error.isPresent()) {
+                lastError = error.get().text();
+                transport.after(backoff.next(), this::attempt);
+            } else {
+                reply.complete(outcome);
             }
         });
-    }
-
-    private void refused(String reason) {
-        lastError = reason;
-        if (!postponement.test(this::attempt)) {
-            retryAfterBackoff();
-        }
-    }
-
-    private void retryAfterBackoff() {
-        transport.after(backoff, this::attempt);
-        backoff = Collections.min(List.of(backoff.multipliedBy(2), MAX_BACKOFF));
     }
 }

@@ -2,24 +2,24 @@ package dev.gyre.replica.client;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
-import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.function.Function;
 
 /** The transport of a client in the same node as a member. */
 public final class LocalTransport implements Transport {
     private final NodeContext<?, Runnable> node;
-    private final Function<ReplicaProtocol, Promise<ReplicaProtocol>> member;
+    private final Function<Wire.Request, Promise<Wire>> member;
 
     /** @param member serves a request, and has timeouts of its own */
-    public LocalTransport(NodeContext<?, Runnable> node, Function<ReplicaProtocol, Promise<ReplicaProtocol>> member) {
+    public LocalTransport(NodeContext<?, Runnable> node, Function<Wire.Request, Promise<Wire>> member) {
         this.node = node;
         this.member = member;
     }
 
     @Override
-    public Promise<ReplicaProtocol> call(ReplicaProtocol request, Duration timeout) {
-        var reply = new Promise<ReplicaProtocol>();
+    public Promise<Wire> call(Wire.Request request, Duration timeout) {
+        var reply = new Promise<Wire>();
         // The application's callbacks run in a signal of their own, and not in the middle of the member's work.
         member.apply(request).whenDone(outcome -> node.signals().send(() -> reply.complete(outcome)));
         return reply;
@@ -28,5 +28,15 @@ public final class LocalTransport implements Transport {
     @Override
     public Runnable after(Duration delay, Runnable action) {
         return node.timers().after(delay, action)::cancel;
+    }
+
+    @Override
+    public void soon(Runnable action) {
+        node.signals().send(action);
+    }
+
+    @Override
+    public long nowNanos() {
+        return node.nowNanos();
     }
 }

@@ -2,207 +2,270 @@ package dev.gyre.replica.client;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
-import dev.gyre.core.Promise;
-import dev.gyre.core.RpcError;
-import dev.gyre.replica.Encoded;
 import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.wire.Answer;
+import dev.gyre.replica.wire.Command;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.SequencedSet;
-import java.util.TreeMap;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commands of one client. It opens a session when it first needs one and again when that has expired, numbers the
- * commands, keeps at most a window of them in flight, and acknowledges the answers that it no longer needs.
+ * One session of a client. It numbers the commands, sends those that are waiting in one request, and acknowledges the
+ * answers that it no longer needs.
  *
- * <p>The window adapts like that of TCP. It shrinks when a command finds the group unavailable, and grows with each
- * answer. Otherwise, a group that is overloaded, or has no room for more answers of this session, would spend its time
- * on refusing retries, while the oldest command, whose answer makes room, waits for its backoff.
+ * <p>The replicas apply a command only after its predecessor. So when a request is lost, or is refused for now, the
+ * session sends everything again from its oldest open command, and keeps to one request at a time until one succeeds. A
+ * command that has been given up keeps its place, as a {@link Command.Withheld}.
+ *
+ * <p>The window adapts like that of TCP. It shrinks when the session has no room for more answers, and grows while it has.
+ * Otherwise, most of what a client with large replies writes to the log would be sent again.
  */
 final class Session {
-    /** The number of commands that may wait for the window, so that a cluster that is down cannot fill the heap. */
-    private static final int MAX_WAITING = 1 << 16;
+    /** Enough to keep the network, the disk and the machine busy. Further commands share the next request. */
+    private static final int MAX_REQUESTS = Integer.getInteger("tune.requests", 4);
 
-    private static final class Submission {
-        final Encoded command;
-        final Promise<ReplicaProtocol> answer = new Promise<>();
+    /** A request of this size does not delay heartbeats for long. A larger command is sent alone. */
+    private static final int MAX_REQUEST_BYTES = Integer.getInteger("tune.bytes", 256 << 10);
 
-        /** The exchange in the current session, or null while the command is waiting. */
-        @Nullable Exchange exchange;
-
-        Submission(Encoded command) {
-            this.command = command;
-        }
-    }
-
-    /** A session that the replicas have opened, with its unanswered commands by number. */
-    private static final class Open {
-        final long id;
-        final NavigableMap<Long, Submission> inFlight = new TreeMap<>();
-
-        /** The retries that wait until the window reaches their numbers. */
-        final NavigableMap<Long, Runnable> postponed = new TreeMap<>();
-
-        long window = ReplicaProtocol.WINDOW;
-        long lastSequence;
-
-        Open(long id) {
-            this.id = id;
-        }
-
-        long acknowledged() {
-            return inFlight.isEmpty() ? lastSequence : inFlight.firstKey() - 1;
-        }
-
-        boolean isInWindow(long sequence) {
-            return sequence - acknowledged() <= window;
-        }
-
-        /** Shrinks the window below a refused command, and takes its retry unless it is the oldest. */
-        boolean postpone(long sequence, Runnable retry) {
-            window = Math.clamp((sequence - acknowledged()) / 2, 1, window);
-            if (isInWindow(sequence)) {
-                return false;
-            }
-            postponed.put(sequence, retry);
-            return true;
-        }
-
-        void completed(long sequence, boolean isAnswered) {
-            inFlight.remove(sequence);
-            postponed.remove(sequence);
-            if (isAnswered) {
-                window = Math.min(window + 1, ReplicaProtocol.WINDOW);
-            }
-            while (!postponed.isEmpty() && isInWindow(postponed.firstKey())) {
-                postponed.pollFirstEntry().getValue().run();
-            }
-        }
-    }
+    private static final Command GIVEN_UP = new Command.Withheld(ErrorCode.ABORT.value(), "the client has given it up");
 
     private final Transport transport;
-    private final SequencedSet<Submission> waiting = new LinkedHashSet<>();
-    private @Nullable Open open;
-    private @Nullable Exchange opening;
-    private boolean isSending;
+    private final String group;
+    private final Wire.Opened opened;
+    private final Queue<Submission> waiting;
+    private final Consumer<List<Submission>> onEnd;
+    private final Backoff backoff = new Backoff();
 
-    Session(Transport transport) {
+    /** The commands above {@link #acknowledged}, each at its number modulo the length. */
+    private final @Nullable Submission[] numbered = new Submission[ReplicaProtocol.WINDOW];
+
+    private long acknowledged;
+    private long lastSequence;
+    private long nextToSend = 1;
+    private int window = ReplicaProtocol.WINDOW;
+
+    /** Counts the times that the session has gone back. A request of an earlier round cannot make it go back again. */
+    private long round;
+
+    private int requestsInRound;
+    private int requestsInFlight;
+    private boolean isProbing;
+    private boolean isPausing;
+    private boolean isEnded;
+    private String lastError = "no reply has arrived";
+    private long lastSentNanos;
+    private Runnable cancelKeepAlive = () -> {};
+
+    /**
+     * @param waiting the commands that have no number yet, from which this session takes
+     * @param onEnd runs when the replicas have ended the session. It receives the commands that can be sent in another.
+     */
+    Session(
+            Transport transport,
+            String group,
+            Wire.Opened opened,
+            Queue<Submission> waiting,
+            Consumer<List<Submission>> onEnd) {
         this.transport = transport;
-    }
-
-    /** Returns a promise of the {@code Applied} or {@code Refused} that the command yields. */
-    Promise<ReplicaProtocol> submit(Encoded command, Duration timeout) {
-        if (waiting.size() >= MAX_WAITING) {
-            return Promise.of(Outcome.of(new RpcError(
-                    ErrorCode.TEMPORARILY_UNAVAILABLE, MAX_WAITING + " commands of this client are already waiting")));
+        this.group = group;
+        this.opened = opened;
+        this.waiting = waiting;
+        this.onEnd = onEnd;
+        lastSentNanos = transport.nowNanos();
+        if (opened.keepAliveNanos() > 0) {
+            keepAlive();
         }
-        var submission = new Submission(command);
-        var cancelTimeout = transport.after(timeout, () -> giveUp(submission, timeout));
-        submission.answer.whenDone(outcome -> cancelTimeout.run());
-        waiting.add(submission);
-        sendWaiting();
-        return submission.answer;
     }
 
-    private void giveUp(Submission submission, Duration timeout) {
-        var exchange = submission.exchange;
-        if (exchange != null) {
-            // Even a refused attempt leaves doubt, because the network may have delivered another copy of it.
-            exchange.abandon(new RpcError(
-                    ErrorCode.TIMEOUT,
-                    "the command may or may not have been applied within " + timeout + ": " + exchange.lastError()));
+    long id() {
+        return opened.session();
+    }
+
+    String lastError() {
+        return lastError;
+    }
+
+    private Submission at(long sequence) {
+        return Objects.requireNonNull(numbered[(int) (sequence % numbered.length)]);
+    }
+
+    /** Returns the commands that have a number and no outcome, in order. */
+    List<Submission> open() {
+        return LongStream.rangeClosed(acknowledged + 1, lastSequence)
+                .mapToObj(this::at)
+                .filter(submission -> !submission.isDone())
+                .toList();
+    }
+
+    // ---- sending
+
+    /** Sends as many commands as the limits allow. */
+    void send() {
+        while (acknowledged < lastSequence && at(acknowledged + 1).isDone()) {
+            numbered[(int) (++acknowledged % numbered.length)] = null;
+        }
+        nextToSend = Math.max(nextToSend, acknowledged + 1);
+        while (!isPausing && !isEnded && requestsInRound < (isProbing ? 1 : MAX_REQUESTS) && hasNext()) {
+            long first = nextToSend;
+            var submissions = new ArrayList<Submission>();
+            var commands = new ArrayList<Command>();
+            long bytes = 0;
+            do {
+                var submission = takeNext();
+                submission.sends++;
+                submissions.add(submission);
+                commands.add(submission.isDone() ? GIVEN_UP : new Command.Sent(submission.command));
+                bytes += submission.command.length;
+            } while (hasNext() && bytes + peekNext().command.length <= MAX_REQUEST_BYTES);
+            send(new Wire.Submit(group, id(), first, acknowledged, true, commands), submissions);
+        }
+    }
+
+    private boolean hasNext() {
+        return nextToSend - acknowledged <= window && (nextToSend <= lastSequence || !waiting.isEmpty());
+    }
+
+    private Submission peekNext() {
+        return nextToSend <= lastSequence ? at(nextToSend) : waiting.element();
+    }
+
+    private Submission takeNext() {
+        if (nextToSend > lastSequence) {
+            numbered[(int) (++lastSequence % numbered.length)] = waiting.remove();
+        }
+        return at(nextToSend++);
+    }
+
+    private void send(Wire.Submit request, List<Submission> submissions) {
+        long ownRound = round;
+        requestsInRound++;
+        requestsInFlight++;
+        lastSentNanos = transport.nowNanos();
+        var reply = transport.call(request, Exchange.ATTEMPT_TIMEOUT);
+        Consumer<Outcome<Wire>> receiver = outcome -> received(request, submissions, ownRound == round, outcome);
+        if (reply.isDone()) {
+            transport.soon(() -> receiver.accept(reply.outcome()));
+        } else {
+            reply.whenDone(receiver);
+        }
+    }
+
+    private void keepAlive() {
+        long idleNanos = transport.nowNanos() - lastSentNanos;
+        if (idleNanos >= opened.keepAliveNanos() && requestsInFlight == 0) {
+            send(new Wire.Submit(group, id(), acknowledged + 1, acknowledged, true, List.of()), List.of());
+        }
+        long delayNanos = Math.max(opened.keepAliveNanos() - idleNanos, opened.keepAliveNanos() / 10);
+        cancelKeepAlive = transport.after(Duration.ofNanos(delayNanos), this::keepAlive);
+    }
+
+    // ---- replies
+
+    private void received(Wire.Submit request, List<Submission> submissions, boolean isCurrent, Outcome<Wire> outcome) {
+        requestsInFlight--;
+        if (isCurrent) {
+            requestsInRound--;
+        }
+        var error = Exchange.passingError(outcome);
+        if (error.isPresent()) {
+            lastError = error.get().text();
+            lastSentNanos -= submissions.isEmpty() ? opened.keepAliveNanos() : 0; // so that it is soon repeated
+            goBack(isCurrent, true);
+        } else if (outcome instanceof Outcome.Failed<Wire>(var refusal)) {
+            submissions.forEach(submission -> submission.reject(refusal));
+        } else {
+            answered(request, submissions, isCurrent, ((Wire.Answers) outcome.orThrow()).answers());
+        }
+        if (!isEnded) {
+            send();
+        } else if (requestsInFlight == 0) {
+            end();
+        }
+    }
+
+    private void answered(Wire.Submit request, List<Submission> submissions, boolean isCurrent, List<Answer> answers) {
+        if (!answers.isEmpty() && answers.getFirst() instanceof Answer.Expired && answers.size() != submissions.size()) {
+            isEnded = true;
+            submissions.forEach(Session::expired);
             return;
         }
-        waiting.remove(submission);
-        var reason = opening != null ? opening.lastError() : "earlier commands are still unanswered";
-        var error = new RpcError(
-                ErrorCode.TEMPORARILY_UNAVAILABLE, "the command could not be sent within " + timeout + ": " + reason);
-        if (opening != null && waiting.isEmpty()) {
-            opening.abandon(error);
+        int postponed = -1;
+        for (int i = 0; i < submissions.size(); i++) {
+            var submission = submissions.get(i);
+            switch (answers.get(i)) {
+                case Answer.Applied applied -> submission.complete(new Outcome.Ok<>(applied));
+                case Answer.Refused refused -> submission.complete(Outcome.of(refused.toError()));
+                case Answer.Rejected(int code, var text) -> submission.reject(new Answer.Refused(code, text).toError());
+                case Answer.Postponed later -> postponed = postponed < 0 ? i : postponed;
+                case Answer.Expired() -> {
+                    isEnded = true;
+                    expired(submission);
+                }
+            }
         }
-        submission.answer.complete(Outcome.of(error));
+        if (postponed < 0) {
+            window = Math.min(window + Math.ceilDiv(submissions.size(), 16), numbered.length);
+            isProbing &= !isCurrent;
+            backoff.reset();
+        } else if (answers.get(postponed).equals(new Answer.Postponed(true)) && isCurrent) {
+            lastError = "the session has no room for more answers";
+            window = Math.clamp(request.first() + postponed - 1 - request.acknowledged(), 1, window);
+            goBack(true, request.first() + postponed == request.acknowledged() + 1);
+        } else {
+            lastError = "an earlier command has not been applied yet";
+            goBack(isCurrent, true);
+        }
     }
 
-    /** Sends as many commands as the window allows. An answer may arrive, and call this again, before a call returns. */
-    private void sendWaiting() {
-        if (isSending) {
+    private static void expired(Submission submission) {
+        submission.isUnapplied = submission.sends == 1;
+    }
+
+    private void goBack(boolean isCurrent, boolean pauses) {
+        if (!isCurrent) {
             return;
         }
-        isSending = true;
-        while (!waiting.isEmpty() && opening == null) {
-            var session = open;
-            if (session == null) {
-                openSession();
-            } else if (session.isInWindow(session.lastSequence + 1)) {
-                send(session, waiting.removeFirst());
+        round++;
+        requestsInRound = 0;
+        isProbing = true;
+        nextToSend = acknowledged + 1;
+        if (pauses && !isPausing && !isEnded) {
+            isPausing = true;
+            transport.after(backoff.next(), () -> {
+                isPausing = false;
+                send();
+            });
+        }
+    }
+
+    // ---- the end
+
+    /** No copy can be applied any more, and all that are going to be answered have been. */
+    private void end() {
+        stop();
+        var unapplied = new ArrayList<Submission>();
+        for (var submission : open()) {
+            if (submission.isUnapplied) {
+                submission.isUnapplied = false;
+                submission.sends = 0;
+                unapplied.add(submission);
             } else {
-                break;
+                submission.completeInDoubt("its session has ended");
             }
         }
-        isSending = false;
+        acknowledged = lastSequence;
+        onEnd.accept(unapplied);
     }
 
-    private void openSession() {
-        var exchange = new Exchange(transport, ReplicaProtocol.OpenSession::new, Exchange.ATTEMPT_TIMEOUT);
-        opening = exchange;
-        exchange.start().whenDone(outcome -> {
-            opening = null;
-            if (outcome instanceof Outcome.Ok<ReplicaProtocol>(ReplicaProtocol.OpenSessionOk(long id))) {
-                open = new Open(id);
-                sendWaiting();
-            } else {
-                var refused = List.copyOf(waiting);
-                waiting.clear();
-                refused.forEach(submission -> submission.answer.complete(outcome));
-            }
-        });
-    }
-
-    private void send(Open session, Submission submission) {
-        long sequence = ++session.lastSequence;
-        session.inFlight.put(sequence, submission);
-        var exchange = new Exchange(
-                transport,
-                () -> new ReplicaProtocol.Submit(session.id, sequence, session.acknowledged(), submission.command),
-                Exchange.ATTEMPT_TIMEOUT,
-                retry -> session.postpone(sequence, retry));
-        submission.exchange = exchange;
-        exchange.start().whenDone(outcome -> {
-            session.completed(sequence, outcome instanceof Outcome.Ok);
-            boolean isExpired = outcome instanceof Outcome.Ok<ReplicaProtocol>(ReplicaProtocol.SessionExpired());
-            if (isExpired && session.equals(open)) {
-                open = null;
-            }
-            if (isExpired && exchange.attempts() == 1) {
-                submission.exchange = null;
-                waiting.add(submission);
-                sendWaiting();
-                return;
-            }
-            sendWaiting();
-            if (isExpired) {
-                submission.answer.complete(inDoubt("the session has expired"));
-            } else if (outcome instanceof Outcome.Failed<ReplicaProtocol>(var error) && exchange.mayHaveSucceeded()) {
-                submission.answer.complete(inDoubt("a retry was refused: " + error.text()));
-            } else {
-                submission.answer.complete(outcome);
-            }
-        });
-    }
-
-    private static Outcome<ReplicaProtocol> inDoubt(String reason) {
-        return Outcome.of(new RpcError(ErrorCode.TIMEOUT, "the command may or may not have been applied: " + reason));
-    }
-
-    /** Asks the replicas once to discard the session, which otherwise expires. A later command opens a new one. */
-    Promise<?> close(Duration timeout) {
-        var session = open;
-        open = null;
-        return session == null
-                ? Promise.of(new Outcome.Ok<>(true))
-                : transport.call(new ReplicaProtocol.CloseSession(session.id), timeout);
+    /** Sends nothing further. */
+    void stop() {
+        isEnded = true;
+        cancelKeepAlive.run();
     }
 }

@@ -5,22 +5,23 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 
 /** The transport of a client in a simulation. */
 public final class SimulatedTransport implements Transport {
     private final SimulationRun<ReplicaProtocol> run;
-    private final SimulatedClient<ReplicaProtocol> client;
+    private final SimulatedClient<Wire> client;
     private String node;
 
     public SimulatedTransport(SimulationRun<ReplicaProtocol> run) {
         this.run = run;
-        client = run.client();
+        client = run.client(Wire.class);
         node = run.anyNode();
     }
 
     @Override
-    public Promise<ReplicaProtocol> call(ReplicaProtocol request, Duration timeout) {
+    public Promise<Wire> call(Wire.Request request, Duration timeout) {
         var target = node;
         var reply = client.call(target, request, timeout);
         reply.whenDone(outcome -> {
@@ -36,5 +37,15 @@ public final class SimulatedTransport implements Transport {
     @Override
     public Runnable after(Duration delay, Runnable action) {
         return run.cancellableAfter(delay, action);
+    }
+
+    @Override
+    public void soon(Runnable action) {
+        run.after(Duration.ZERO, action);
+    }
+
+    @Override
+    public long nowNanos() {
+        return run.nowNanos();
     }
 }

@@ -1,35 +1,50 @@
 package dev.gyre.replica.node;
 
-import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.SimulationHooks;
 import dev.gyre.raft.RaftService;
-import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.raft.admin.Promises;
+import dev.gyre.raft.engine.Engine;
+import dev.gyre.raft.engine.StateQuota;
 import dev.gyre.replica.state.Entry;
-import dev.gyre.replica.state.ReplicatedState;
+import dev.gyre.replica.state.MachineStorage;
+import dev.gyre.replica.state.ReplicatedMachine;
 import dev.gyre.replica.state.Summary;
+import dev.gyre.replica.wire.Wire;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 
-/** Applies committed entries to the state, and returns each answer to the member that proposed the entry. */
+/** Passes committed entries to the engine, and returns each answer to the member that proposed the entry. */
 final class Applier {
     private final RaftService<Entry> raft;
-    private final ReplicatedState<?, ?, ?> state;
-    private final StateExecutor executor;
+    private final Engine engine;
+    private final MachineStorage<?, ?, ?> storage;
+    private final ReplicatedMachine<?, ?, ?> machine;
+    private final StateQuota quota;
     private final SimulationHooks hooks;
+    private final String name;
     private final List<Runnable> listeners = new ArrayList<>();
     private Summary summary;
 
     /** The answer to the entry that was delivered last. */
-    private Promise<ReplicaProtocol> lastAnswer = new Promise<>();
+    private Promise<Wire> lastAnswer = new Promise<>();
 
-    Applier(RaftService<Entry> raft, ReplicatedState<?, ?, ?> state, StateExecutor executor, SimulationHooks hooks) {
+    /** @param name the name under which a simulation compares the machines */
+    Applier(
+            RaftService<Entry> raft,
+            Engine engine,
+            MachineStorage<?, ?, ?> storage,
+            StateQuota quota,
+            SimulationHooks hooks,
+            String name) {
         this.raft = raft;
-        this.state = state;
-        this.executor = executor;
+        this.engine = engine;
+        this.storage = storage;
+        this.quota = quota;
         this.hooks = hooks;
-        summary = state.summary();
+        this.name = name;
+        machine = storage.replicated();
+        summary = machine.summary();
     }
 
     /** Returns the summary of the state after the last task that has reported one. */
@@ -43,48 +58,38 @@ final class Applier {
     }
 
     /** Proposes an entry, and returns a promise of the answer that applying it yields. */
-    Promise<ReplicaProtocol> propose(Entry entry) {
+    Promise<Wire> propose(Entry entry) {
         // Raft completes its promise directly after it has delivered the entry.
-        return raft.submit(entry).then(outcome -> switch (outcome) {
-            case Outcome.Ok<Long> committed -> lastAnswer;
-            case Outcome.Failed<Long>(var error) -> Promise.of(Outcome.of(error));
-            case Outcome.Unknown<Long>(var error) -> Promise.of(Outcome.of(error));
-        });
+        return Promises.andThen(raft.submit(entry), index -> lastAnswer);
     }
 
     /** Applies a committed entry. */
     void apply(long index, long term, Entry entry) {
-        var answer = new Promise<ReplicaProtocol>();
+        var answer = new Promise<Wire>();
         lastAnswer = answer;
-        executor.update(
-                () -> "apply the entry at index " + index,
-                () -> {
-                    var result = state.apply(index, term, entry);
-                    if (!hooks.equals(SimulationHooks.NONE) && result.summary().index() == index) {
-                        // Other versions of the program may represent the same state differently.
-                        var name = "the machine in version " + state.supportedVersion();
-                        state.comparable().ifPresent(machine -> hooks.applied(name, index, machine));
-                    }
-                    return result;
-                },
-                result -> {
-                    changed(result.summary());
-                    answer.complete(result.answer());
-                });
-    }
-
-    /** Takes note that a snapshot has replaced the state. */
-    void restored() {
-        executor.update(() -> "read the restored state", state::summary, this::changed);
-    }
-
-    /** Returns a promise of the result of {@code work} on a state that includes every acknowledged command. */
-    <T> Promise<T> readCurrent(Callable<T> work) {
-        return raft.read().then(outcome -> switch (outcome) {
-            case Outcome.Ok<Long> confirmed -> executor.read(work);
-            case Outcome.Failed<Long>(var error) -> Promise.of(Outcome.of(error));
-            case Outcome.Unknown<Long>(var error) -> Promise.of(Outcome.of(error));
+        if (entry.operation() instanceof Entry.Restore(var control)) {
+            engine.applyControl(index, control, () -> machine.stamp(entry), result -> {
+                refresh();
+                answer.complete(result.map(Wire.StepOk::new));
+            });
+            return;
+        }
+        engine.apply(index, () -> machine.apply(index, term, entry, quota), result -> {
+            if (result.isEmpty()) {
+                answer.complete(Engine.skipped());
+                return;
+            }
+            if (!hooks.equals(SimulationHooks.NONE) && result.get().summary().failure().isEmpty()) {
+                storage.comparable().ifPresent(state -> hooks.applied(name, index, state));
+            }
+            changed(result.get().summary());
+            answer.complete(result.get().answer());
         });
+    }
+
+    /** Takes note that something other than an entry has changed the state. */
+    void refresh() {
+        engine.update("read the state", machine::summary, this::changed);
     }
 
     private void changed(Summary latest) {

@@ -2,11 +2,12 @@ package dev.gyre.replica.node;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.SimulationHooks;
-import dev.gyre.raft.RaftService;
 import dev.gyre.raft.core.Membership;
+import dev.gyre.raft.engine.Attempt;
+import dev.gyre.raft.engine.Engine;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.state.Entry;
-import dev.gyre.replica.state.ReplicatedState;
+import dev.gyre.replica.state.MachineStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,10 +36,12 @@ final class HashComparison {
     /** Short enough that a simulated run of a few seconds compares its replicas several times. */
     private static final Duration SIMULATED_INTERVAL = Duration.ofSeconds(1);
 
-    private final NodeContext<ReplicaProtocol, Runnable> node;
-    private final RaftService<Entry> raft;
-    private final ReplicatedState<?, ?, ?> state;
-    private final StateExecutor executor;
+    private final NodeContext<?, Runnable> node;
+    private final Members members;
+    private final MachineStorage<?, ?, ?> storage;
+    private final Engine engine;
+    private final String name;
+    private final int version;
     private final SimulationHooks hooks;
     private final Duration configuredInterval;
     private final DoubleConsumer gauge;
@@ -53,21 +56,25 @@ final class HashComparison {
     private Duration lastDuration = Duration.ZERO;
     private Optional<String> failure = Optional.empty();
 
+    /** @param version the version of this member's program */
     HashComparison(
-            NodeContext<ReplicaProtocol, Runnable> node,
-            RaftService<Entry> raft,
-            ReplicatedState<?, ?, ?> state,
-            StateExecutor executor,
-            Duration configuredInterval) {
+            NodeContext<?, Runnable> node,
+            Members members,
+            MachineStorage<?, ?, ?> storage,
+            Engine engine,
+            String group,
+            int version,
+            Duration configuredInterval,
+            Meters meters) {
         this.node = node;
-        this.raft = raft;
-        this.state = state;
-        this.executor = executor;
+        this.members = members;
+        this.storage = storage;
+        this.engine = engine;
+        this.version = version;
         this.configuredInterval = configuredInterval;
+        name = "the state's hash of " + group + " in version " + version;
         hooks = SimulationHooks.of(node);
-        gauge = node.monitoring()
-                .gauge("replica_diverged_members", "Members whose state differs from this node's.", Member.GROUP);
-        gauge.accept(0);
+        gauge = meters.gauge("replica_diverged_members", "Members whose state differs from this node's.");
     }
 
     /** Returns the time that the leader should leave between two comparisons. */
@@ -77,30 +84,26 @@ final class HashComparison {
                 : Collections.min(List.of(configuredInterval, SIMULATED_INTERVAL));
     }
 
-    /** Hashes the state after the entry at {@code index}, which has just been passed to the executor. */
+    /** Hashes the state after the entry at {@code index}, which has just been passed to the engine. */
     void compute(long index) {
         long startNanos = node.nowNanos();
-        executor.scan(
-                () -> state.hash(index),
-                hash -> {
-                    lastDuration = Duration.ofNanos(node.nowNanos() - startNanos);
-                    failure = Optional.empty();
-                    hash.ifPresent(value -> computed(index, value));
-                },
-                reason -> failure = Optional.of("the state cannot be hashed, so it is not compared: " + reason));
+        engine.scan("hash the state", index, storage::hash, hash -> {
+            lastDuration = Duration.ofNanos(node.nowNanos() - startNanos);
+            failure = hash.failure()
+                    .map(cause -> "the state cannot be hashed, so it is not compared: " + Attempt.describe(cause));
+            if (failure.isEmpty()) {
+                hash.get().ifPresent(value -> computed(index, value));
+            }
+        });
     }
 
     private void computed(long index, long hash) {
-        hooks.applied("the state's hash in version " + state.supportedVersion(), index, hash);
+        hooks.applied(name, index, hash);
         own.put(index, hash);
         if (own.size() > RETAINED_HASHES) {
             own.pollFirstEntry();
         }
-        for (var member : raft.status().core().membership().all()) {
-            if (!member.equals(node.nodeId())) {
-                node.network().send(member, new ReplicaProtocol.StateHash(index, state.supportedVersion(), hash));
-            }
-        }
+        members.others().forEach(member -> members.send(member, new ReplicaProtocol.StateHash(index, version, hash)));
         var waiting = new TreeMap<>(early);
         early.clear();
         waiting.forEach(this::receive);
@@ -108,7 +111,7 @@ final class HashComparison {
 
     /** Compares another member's hash with this member's, now or when it has been computed. */
     void receive(String member, ReplicaProtocol.StateHash theirs) {
-        if (theirs.version() != state.supportedVersion()) {
+        if (theirs.version() != version) {
             return;
         }
         var hash = own.get(theirs.index());
@@ -127,9 +130,9 @@ final class HashComparison {
     }
 
     /** Forgets the nodes that are no longer members. */
-    void membersChanged(Membership members) {
-        early.keySet().retainAll(members.all());
-        diverged.keySet().retainAll(members.all());
+    void membersChanged(Membership current) {
+        early.keySet().retainAll(current.all());
+        diverged.keySet().retainAll(current.all());
         gauge.accept(diverged.size());
     }
 

@@ -1,91 +1,163 @@
 package dev.gyre.replica.node;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.Timer;
-import dev.gyre.raft.RaftService;
-import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.raft.admin.Promises;
+import dev.gyre.raft.engine.Control;
+import dev.gyre.raft.engine.Engine;
 import dev.gyre.replica.state.Entry;
+import dev.gyre.replica.state.EntryFormat;
+import dev.gyre.replica.wire.JsonProtocol;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * One term of leadership, from the moment at which this member has applied all earlier terms. The leader stamps every
  * entry with the replicated time, and proposes the entries that fire timers, activate versions and compare states.
  */
 final class Leader {
-    /** The longest time without an entry while a timer is pending, and so the most time that a failover loses. */
+    /** The longest time without an entry while a timer is pending, and so the most that a full restart loses. */
     private static final long MAX_TICK_INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
 
     /** Lets timers with similar deadlines share an entry, and paces the retries of a tick that has failed. */
     private static final long MIN_TICK_INTERVAL_NANOS = Duration.ofMillis(5).toNanos();
 
     private static final Duration MAINTENANCE_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration VERSION_TIMEOUT = Duration.ofMillis(500);
 
-    private final NodeContext<ReplicaProtocol, Runnable> node;
-    private final RaftService<Entry> raft;
+    private final NodeContext<?, Runnable> node;
+    private final Engine engine;
     private final Applier applier;
+    private final Members members;
     private final HashComparison hashes;
     private final MemberSettings settings;
-    private final long term;
-    private final long group;
-    private final LeaderClock clock;
+    private final Stamps stamps;
     private final Timer tick;
     private final Timer maintenance;
+
     private long tickDeadlineNanos = Long.MAX_VALUE;
     private boolean isTicking;
-    private boolean isEnded;
-    private Promise<?> activation = Promise.of(new Outcome.Ok<>(true));
+    private boolean isServing;
+    private Promise<String> activation = Promises.ok("");
     private long lastHashNanos;
     private long lastHashIndex = -1;
 
     Leader(
-            NodeContext<ReplicaProtocol, Runnable> node,
-            RaftService<Entry> raft,
+            NodeContext<?, Runnable> node,
+            Engine engine,
             Applier applier,
+            Members members,
             HashComparison hashes,
             MemberSettings settings,
-            long term) {
+            Stamps stamps) {
         this.node = node;
-        this.raft = raft;
+        this.engine = engine;
         this.applier = applier;
+        this.members = members;
         this.hashes = hashes;
         this.settings = settings;
-        this.term = term;
-        var summary = applier.summary();
-        group = summary.group() != 0 ? summary.group() : node.random().nextLong(1, 1L << 53);
-        clock = new LeaderClock(node, summary.timeNanos());
+        this.stamps = stamps;
         lastHashNanos = node.nowNanos();
         tick = node.timers().after(Duration.ofNanos(MAX_TICK_INTERVAL_NANOS), this::tick);
         maintenance =
                 node.timers().every(Collections.min(List.of(MAINTENANCE_INTERVAL, hashes.interval())), this::maintain);
+        end();
+    }
+
+    /**
+     * Makes the entries that have to precede all commands, and returns a promise of the fencing token.
+     *
+     * <p>A new group starts with the version that its founders run. It cannot wait for those that are down, because
+     * results would then depend on the order in which they start.
+     */
+    Promise<Long> prepare() {
+        if (stamps.isBinary()) {
+            return lead(applier.summary().version());
+        }
+        boolean isNew = applier.summary().group() == 0;
+        var asked = members.census();
+        if (!isNew && !asked.isDone()) {
+            return Promises.ok(stamps.term()); // a member that is down must not delay a failover
+        }
+        return Promises.andThen(asked, census -> {
+            if (!members.isMajorityWith(census.reports().keySet())) {
+                return Promises.unavailable("most founders have not reported their versions");
+            }
+            int version = census.commonVersion(settings.version());
+            return census.outdated().isEmpty() ? lead(version) : configure(version).map(done -> stamps.term());
+        });
+    }
+
+    private Promise<Long> lead(int version) {
+        stamps.useBinary();
+        return propose(new Entry.Lead(settingsWith(version), engine.groupNumber()))
+                .map(done -> applier.summary().fencingToken());
+    }
+
+    /** Starts the periodic work, once the leader has been {@linkplain #prepare prepared}. */
+    void start() {
+        isServing = true;
+        maintenance.reset();
         scheduleTick();
     }
 
-    long term() {
-        return term;
-    }
-
     void end() {
-        isEnded = true;
-        clock.stop();
+        isServing = false;
         tick.cancel();
         maintenance.cancel();
     }
 
     /** Stamps and proposes an entry, and returns a promise of its answer. */
-    Promise<ReplicaProtocol> propose(Entry.Operation operation) {
-        return applier.propose(new Entry(group, term, clock.timeNanos(), operation));
+    Promise<Wire> propose(Entry.Operation operation) {
+        return applier.propose(stamps.stamp(operation));
     }
 
-    /** Proposes a client's command, after trying to activate its version if that is necessary. */
-    Promise<ReplicaProtocol> submit(Entry.Command command) {
-        return command.version() > applier.summary().version()
-                ? activateVersion().then(done -> propose(command))
-                : propose(command);
+    /** Proposes a step of a restore, which only members that can read binary entries have agreed to. */
+    Promise<Wire> restore(Control control) {
+        return applier.summary().isBinary()
+                ? propose(new Entry.Restore(control))
+                : Promises.unavailable("the group is not yet running release 0.3.0 or later on every member");
+    }
+
+    /** Proposes commands that have been checked, in as few entries as their size allows. */
+    Promise<Wire> submit(Batch<?> batch) {
+        var request = batch.request();
+        if (!stamps.isBinary()) {
+            return JsonProtocol.eachAlone(request, (sequence, command) -> {
+                int place = (int) (sequence - request.first());
+                return proposeJson(batch.entry(place, place + 1));
+            });
+        }
+        var parts = new ArrayList<Promise<Wire>>(1);
+        var counts = new ArrayList<Integer>(1);
+        var commands = request.commands();
+        int from = 0;
+        do {
+            int to = from;
+            long room = (long) engine.maxEntryBytes() - EntryFormat.OVERHEAD_BYTES;
+            while (to < commands.size() && ((room -= commands.get(to).sizeBytes()) >= 0 || to == from)) {
+                to++;
+            }
+            parts.add(propose(batch.entry(from, to)));
+            counts.add(to - from);
+            from = to;
+        } while (from < commands.size());
+        return parts.size() == 1 ? parts.getFirst() : JsonProtocol.combine(parts, counts);
+    }
+
+    private Promise<Wire> proposeJson(Entry.Commands command) {
+        try {
+            return propose(command);
+        } catch (IllegalArgumentException e) {
+            return Promise.of(Outcome.of(new RpcError(ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage()))));
+        }
     }
 
     // ---- timers
@@ -99,11 +171,11 @@ final class Leader {
 
     private void scheduleTick() {
         tickDeadlineNanos = applier.summary().nextDeadlineNanos();
-        if (isEnded || isTicking || tickDeadlineNanos == Long.MAX_VALUE) {
+        if (!isServing || isTicking || tickDeadlineNanos == Long.MAX_VALUE) {
             tick.cancel();
         } else {
             tick.reset(Duration.ofNanos(Math.clamp(
-                    tickDeadlineNanos - clock.timeNanos(), MIN_TICK_INTERVAL_NANOS, MAX_TICK_INTERVAL_NANOS)));
+                    tickDeadlineNanos - stamps.timeNanos(), MIN_TICK_INTERVAL_NANOS, MAX_TICK_INTERVAL_NANOS)));
         }
     }
 
@@ -122,7 +194,9 @@ final class Leader {
         if (summary.sessionTimeoutNanos() != settings.sessionTimeout().toNanos()) {
             configure(summary.version());
         }
-        activateVersion();
+        if (!stamps.isBinary() || settings.version() > summary.version()) {
+            activate();
+        }
         if (summary.index() > lastHashIndex
                 && node.nowNanos() - lastHashNanos >= hashes.interval().toNanos()) {
             lastHashNanos = node.nowNanos();
@@ -134,32 +208,46 @@ final class Leader {
         }
     }
 
-    private Promise<ReplicaProtocol> configure(int version) {
-        return propose(new Entry.Configure(version, settings.sessionTimeout().toNanos()));
+    private Entry.Configure settingsWith(int version) {
+        return new Entry.Configure(version, settings.sessionTimeout().toNanos());
     }
 
-    /** Asks all members for their versions, and activates the lowest if it is new. */
-    private Promise<?> activateVersion() {
-        if (activation.isDone() && settings.version() > applier.summary().version()) {
-            var questions = raft.status().core().membership().all().stream()
-                    .filter(member -> !member.equals(node.nodeId()))
-                    .map(member -> node.network().rpc(member, new ReplicaProtocol.ProgramVersion(), VERSION_TIMEOUT))
-                    .toList();
-            activation = Promise.all(questions).then(answers -> {
-                int common =
-                        answers.orThrow().stream().mapToInt(Leader::versionIn).reduce(settings.version(), Math::min);
-                return common > applier.summary().version()
-                        ? configure(common)
-                        : Promise.of(new Outcome.Ok<>(new ReplicaProtocol.ProgramVersionOk(common)));
+    private Promise<Wire> configure(int version) {
+        return propose(settingsWith(version));
+    }
+
+    /**
+     * Activates the highest program version and the format that all members support.
+     *
+     * @return a promise of what prevents a higher version. It fails if an entry is not committed.
+     */
+    Promise<String> activate() {
+        if (activation.isDone()) {
+            activation = Promises.andThen(members.census(), census -> {
+                int version = census.commonVersion(settings.version());
+                Promise<?> activated = Promises.ok(true);
+                if (isServing && census.silent().isEmpty()) {
+                    if (!stamps.isBinary() && census.outdated().isEmpty()) {
+                        activated = lead(version);
+                    } else if (version > applier.summary().version()) {
+                        activated = configure(version);
+                    }
+                }
+                return activated.map(done -> obstacleIn(census, version));
             });
         }
         return activation;
     }
 
-    /** Returns the version in a member's answer, or 0 if it has not answered. */
-    private static int versionIn(Outcome<ReplicaProtocol> answer) {
-        return answer instanceof Outcome.Ok<ReplicaProtocol>(ReplicaProtocol.ProgramVersionOk(int version))
-                ? version
-                : 0;
+    private String obstacleIn(Members.Census census, int version) {
+        var versions = new TreeMap<String, Integer>();
+        census.reports().forEach((member, report) -> versions.put(member, report.version()));
+        versions.put(node.nodeId(), settings.version());
+        boolean areAllEqual = versions.values().stream().allMatch(other -> other == version);
+        if (areAllEqual && !census.silent().isEmpty()) {
+            return String.join(", ", census.silent()) + " did not report a version in time: retry if that member is"
+                    + " busy, start it if it is down, or remove it if it is gone";
+        }
+        return "the members announce the versions " + versions + ": upgrade every member";
     }
 }

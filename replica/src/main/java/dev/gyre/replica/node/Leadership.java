@@ -5,13 +5,19 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.Timer;
 import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
+import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.core.RoleName;
-import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.raft.engine.Engine;
 import dev.gyre.replica.state.Entry;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -28,64 +34,111 @@ import java.util.function.LongFunction;
 final class Leadership {
     private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-    private final NodeContext<ReplicaProtocol, Runnable> node;
+    /** As many as a node has open proposals. */
+    private static final int MAX_WAITING = 1 << 16;
+
+    /** A request that waits until this member has caught up, or knows a leader. */
+    private record Waiting(
+            Wire.Request request, boolean mayForward, Function<Leader, Promise<Wire>> atLeader, Promise<Wire> reply) {}
+
+    private final NodeContext<?, Runnable> node;
     private final RaftService<Entry> raft;
-    private final Applier applier;
+    private final Engine engine;
+    private final Members members;
     private final LongFunction<Leader> leaders;
     private final Duration forwardTimeout;
+    private final Duration patience;
     private final List<Consumer<OptionalLong>> listeners = new ArrayList<>();
-    private final SequencedSet<Promise<ReplicaProtocol>> forwarded = new LinkedHashSet<>();
+    private final SequencedSet<Promise<Wire>> forwarded = new LinkedHashSet<>();
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private final Timer waitingTimeout;
     private Optional<String> leaderId = Optional.empty();
+    private boolean isLeaderOutdated;
     private Optional<Leader> leader = Optional.empty();
+    private long fencingToken;
 
     /** The term in which this member has been elected, or 0 if it is not the leader. */
     private long electedTerm;
 
+    /** Identifies the current attempt to catch up. */
+    private long attempt;
+
+    /** Why this member cannot serve as the leader although it may be elected, if there is a reason. */
+    private Optional<String> suspension = Optional.empty();
+
     /** @param leaders creates the leader of a term */
     Leadership(
-            NodeContext<ReplicaProtocol, Runnable> node,
+            NodeContext<?, Runnable> node,
             RaftService<Entry> raft,
-            Applier applier,
+            Engine engine,
+            Members members,
             LongFunction<Leader> leaders,
-            Duration forwardTimeout) {
+            RaftOptions<?> options) {
         this.node = node;
         this.raft = raft;
-        this.applier = applier;
+        this.engine = engine;
+        this.members = members;
         this.leaders = leaders;
-        this.forwardTimeout = forwardTimeout;
-        applier.onChange(() -> leader.ifPresent(Leader::stateChanged));
+        forwardTimeout = options.proposals().timeout();
+        patience = Collections.min(List.of(
+                Duration.ofNanos(options.settings().timing().electionTimeoutMaxNanos()), Duration.ofSeconds(1)));
+        waitingTimeout = node.timers().after(patience, this::refuseWaiting);
+        waitingTimeout.cancel();
     }
 
     Optional<String> leaderId() {
         return leaderId;
     }
 
-    /** Returns the term in which this member leads and has caught up. */
-    OptionalLong term() {
-        return leader.isPresent() ? OptionalLong.of(leader.get().term()) : OptionalLong.empty();
+    /** Returns the term in which this member has been elected, whether or not it has caught up, or 0. */
+    long electedTerm() {
+        return electedTerm;
     }
 
-    /** Registers a listener that receives the {@link #term} whenever it changes. */
+    /** Returns the fencing token, if this member leads and has caught up. */
+    OptionalLong token() {
+        return leader.isPresent() ? OptionalLong.of(fencingToken) : OptionalLong.empty();
+    }
+
+    /** Registers a listener that receives the {@link #token} whenever it changes. */
     void onChange(Consumer<OptionalLong> listener) {
         listeners.add(listener);
+    }
+
+    void stateChanged() {
+        leader.ifPresent(Leader::stateChanged);
     }
 
     void changed(RaftEvent.LeaderChanged<?> event) {
         if (!event.leader().equals(leaderId)) {
             leaderId = event.leader();
+            isLeaderOutdated = false;
             abandonForwarded();
         }
         long term = event.role() == RoleName.LEADER ? event.term() : 0;
         if (term != electedTerm) {
             resign();
             electedTerm = term;
-            catchUp(term);
+            catchUp(attempt);
         }
+        serveWaiting();
     }
 
-    /** Ends this member's leadership, if it has one. */
-    void resign() {
-        electedTerm = 0;
+    /** Ends this member's leadership, if it has one, and keeps it from beginning another until {@link #resume}. */
+    void suspend(String reason) {
+        suspension = Optional.of(reason);
+        resign();
+        serveWaiting();
+    }
+
+    void resume() {
+        suspension = Optional.empty();
+        resign();
+        catchUp(attempt);
+    }
+
+    private void resign() {
+        attempt++;
         if (leader.isPresent()) {
             leader.get().end();
             leader = Optional.empty();
@@ -93,61 +146,111 @@ final class Leadership {
         }
     }
 
-    private void catchUp(long term) {
-        if (term == 0 || term != electedTerm) {
+    private boolean isCurrent(long own) {
+        if (own != attempt || electedTerm == 0 || suspension.isPresent() || !raft.isRunning()) {
+            return false;
+        }
+        // The event that deposes this member may still be on its way, so Raft itself is asked.
+        var current = raft.status().core().leadership();
+        return current.term() == electedTerm && current.role() == RoleName.LEADER;
+    }
+
+    private void catchUp(long own) {
+        if (!isCurrent(own)) {
             return;
         }
-        applier.readCurrent(() -> true).whenDone(outcome -> {
-            // The event that deposes this member may still be on its way, so Raft itself is asked.
-            var current = raft.status().core().leadership();
-            if (term != electedTerm || current.term() != term || current.role() != RoleName.LEADER) {
-                return;
+        var started = Promises.andThen(engine.readCurrent(() -> true), current -> {
+            if (!isCurrent(own)) {
+                return Promises.<Boolean>unavailable("the leader has changed");
             }
-            if (outcome instanceof Outcome.Ok) {
-                leader = Optional.of(leaders.apply(term));
-                announce();
-            } else {
-                node.timers().after(RETRY_DELAY, () -> catchUp(term));
+            var candidate = leaders.apply(electedTerm);
+            return candidate.prepare().map(token -> isCurrent(own) && lead(candidate, token));
+        });
+        started.whenDone(outcome -> {
+            if (!(outcome instanceof Outcome.Ok)) {
+                node.timers().after(RETRY_DELAY, () -> catchUp(own));
             }
         });
     }
 
+    private boolean lead(Leader prepared, long token) {
+        leader = Optional.of(prepared);
+        fencingToken = token;
+        prepared.start();
+        announce();
+        serveWaiting();
+        return true;
+    }
+
     /** Calls each listener in a signal of its own, so that an exception from one affects nothing else. */
     private void announce() {
-        var term = term();
-        listeners.forEach(listener -> node.signals().send(() -> listener.accept(term)));
+        var token = token();
+        listeners.forEach(listener -> node.signals().send(() -> listener.accept(token)));
     }
 
     /**
-     * Serves a request that only the leader can serve.
+     * Serves a request that only the leader can serve. During an election it waits a moment, which costs the client less
+     * than a retry.
      *
      * @param mayForward false for a request from another member, so that members who disagree on the leader do not loop
      */
-    Promise<ReplicaProtocol> serve(
-            ReplicaProtocol request, boolean mayForward, Function<Leader, Promise<ReplicaProtocol>> atLeader) {
+    Promise<Wire> serve(Wire.Request request, boolean mayForward, Function<Leader, Promise<Wire>> atLeader) {
         if (leader.isPresent()) {
             return atLeader.apply(leader.get());
         }
-        if (leaderId.isEmpty()) {
-            return Promise.of(unavailable(node.nodeId() + " knows no leader"));
+        if (leaderId.isPresent() && !leaderId.get().equals(node.nodeId())) {
+            return forward(request, mayForward);
         }
-        if (leaderId.get().equals(node.nodeId())) {
-            return Promise.of(unavailable(node.nodeId() + " has been elected, and is still catching up"));
+        if (suspension.isPresent() || engine.refusal().isPresent() || waiting.size() == MAX_WAITING) {
+            return Promises.unavailable(suspension.or(engine::refusal).orElseGet(this::whyNotServing));
         }
-        return mayForward ? forward(leaderId.get(), request) : Promise.of(unavailable(leaderId.get() + " leads"));
+        if (waiting.isEmpty()) {
+            waitingTimeout.reset();
+        }
+        waiting.add(new Waiting(request, mayForward, atLeader, new Promise<>()));
+        return waiting.getLast().reply;
     }
 
-    private Promise<ReplicaProtocol> forward(String target, ReplicaProtocol request) {
-        var reply = new Promise<ReplicaProtocol>();
+    private String whyNotServing() {
+        return node.nodeId() + (leaderId.isEmpty() ? " knows no leader" : " has been elected, and is still catching up");
+    }
+
+    private void serveWaiting() {
+        boolean isForwarding = leaderId.isPresent() && !leaderId.get().equals(node.nodeId());
+        if (leader.isPresent() || isForwarding || suspension.isPresent()) {
+            for (int count = waiting.size(); count > 0 && !waiting.isEmpty(); count--) {
+                var next = waiting.removeFirst();
+                serve(next.request, next.mayForward, next.atLeader).whenDone(next.reply::complete);
+            }
+        }
+    }
+
+    private void refuseWaiting() {
+        var refusal = Promises.<Wire>unavailable(whyNotServing()).outcome();
+        var refused = List.copyOf(waiting);
+        waiting.clear();
+        refused.forEach(next -> next.reply.complete(refusal));
+    }
+
+    /** Passes a request to another member that leads. */
+    Promise<Wire> forward(Wire.Request request, boolean mayForward) {
+        if (leaderId.isEmpty() || !mayForward) {
+            return Promises.unavailable(leaderId.map(id -> id + " leads").orElseGet(this::whyNotServing));
+        }
+        var target = leaderId.get();
+        var reply = new Promise<Wire>();
         forwarded.add(reply);
         node.peers().recommendNode(target);
-        node.network().rpc(target, request, forwardTimeout).whenDone(outcome -> {
+        var call = isLeaderOutdated
+                ? members.callOutdated(target, request, forwardTimeout)
+                : members.call(target, request, forwardTimeout, () -> isLeaderOutdated = leaderId.equals(Optional.of(target)));
+        call.whenDone(outcome -> {
             if (forwarded.remove(reply)) {
                 // It is this node that the leader has denied, as a non-member, so the client should try another.
                 reply.complete(
-                        outcome instanceof Outcome.Failed<ReplicaProtocol>(var error)
+                        outcome instanceof Outcome.Failed<Wire>(var error)
                                         && error.code().equals(ErrorCode.PERMISSION_DENIED)
-                                ? unavailable(error.text())
+                                ? Promises.<Wire>unavailable(error.text()).outcome()
                                 : outcome);
             }
         });
@@ -159,9 +262,5 @@ final class Leadership {
         while (!forwarded.isEmpty()) {
             forwarded.removeFirst().complete(Outcome.of(new RpcError(ErrorCode.TIMEOUT, "the leader has changed")));
         }
-    }
-
-    private static Outcome<ReplicaProtocol> unavailable(String reason) {
-        return Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, reason));
     }
 }

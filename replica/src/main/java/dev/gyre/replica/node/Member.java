@@ -2,38 +2,42 @@ package dev.gyre.replica.node;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.InvariantViolation;
-import dev.gyre.core.Message;
-import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
-import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.SimulationHooks;
+import dev.gyre.core.loop.Gate;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
-import dev.gyre.raft.core.Membership;
-import dev.gyre.raft.core.RaftSettings;
-import dev.gyre.raft.core.RoleName;
-import dev.gyre.raft.replicated.GroupAdmin;
+import dev.gyre.raft.admin.AdministeredGroup;
+import dev.gyre.raft.admin.Promises;
+import dev.gyre.raft.engine.Attempt;
+import dev.gyre.raft.engine.Control;
+import dev.gyre.raft.engine.Engine;
+import dev.gyre.raft.engine.State;
+import dev.gyre.raft.engine.StateQuota;
 import dev.gyre.raft.replicated.ReplicaFlags;
-import dev.gyre.raft.session.SessionRequest;
-import dev.gyre.replica.Encoded;
+import dev.gyre.replica.Indexed;
 import dev.gyre.replica.Machine;
 import dev.gyre.replica.ReplicaProtocol;
-import dev.gyre.replica.state.Codecs;
 import dev.gyre.replica.state.Entry;
-import dev.gyre.replica.state.ReplicatedState;
+import dev.gyre.replica.state.MachineStorage;
+import dev.gyre.replica.state.Program;
+import dev.gyre.replica.state.ReplicatedMachine;
+import dev.gyre.replica.wire.JsonProtocol;
+import dev.gyre.replica.wire.Wire;
 import java.io.IOException;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One member of a replicated state machine. It assembles the parts, and routes requests and Raft's events to them.
@@ -43,176 +47,231 @@ import java.util.stream.Stream;
  * @param <S> the class of the machine
  */
 public final class Member<C, R, S extends Machine<C, R>> {
-    /** The name of the Raft group, which is the one that the tools for logs assume. */
-    static final String GROUP = "raft";
+    /** A machine in memory shares the heap with its snapshot, and with the copy that verifies that. */
+    private static final int DEFAULT_QUOTA_HEAP_SHARE = 3;
 
-    private final Codecs<C, R> codecs;
-    private final ReplicatedState<C, R, S> state;
-    private final MemberSettings settings;
-    private final RaftService<Entry> raft;
-    private final Applier applier;
-    private final Persistence persistence;
-    private final HashComparison hashes;
-    private final Leadership leadership;
-    private final Watches watches;
-    private final GroupAdmin admin;
+    /** The node's side of a group. */
+    interface Host {
+        /** Adds the Raft group to the node. */
+        RaftService<Entry> addRaft(RaftOptions<Entry> options, Consumer<RaftEvent<Entry>> events);
 
-    /**
-     * Embeds Raft in a node, and starts to apply its log to {@code state}.
-     *
-     * @throws IOException if a machine on disk cannot report its last commit
-     */
-    public Member(
-            NodeContext<ReplicaProtocol, Runnable> node,
-            Codecs<C, R> codecs,
-            ReplicatedState<C, R, S> state,
-            MemberSettings settings)
-            throws IOException {
-        this.codecs = codecs;
-        this.state = state;
-        this.settings = settings;
-        long recoveredIndex = state.recover();
-        var options = options(node, settings.raft());
-        var raft = RaftService.embed(node, options, event -> () -> onRaftEvent(event));
-        var executor = new StateExecutor(node, raft::holdDelivery, state.isOnDisk());
-        var applier = new Applier(raft, state, executor, SimulationHooks.of(node));
-        var hashes = new HashComparison(node, raft, state, executor, settings.hashInterval());
-        this.raft = raft;
-        this.applier = applier;
-        this.hashes = hashes;
-        persistence = new Persistence(node, raft, state, executor, recoveredIndex, applier::restored);
-        leadership = new Leadership(
-                node,
-                raft,
-                applier,
-                term -> new Leader(node, raft, applier, hashes, settings, term),
-                options.proposals().timeout());
-        watches = new Watches(node, state, executor, applier);
-        admin = GroupAdmin.embed(node, raft, options, this::ownProblems);
-        node.requireRoles(this::requiredRole);
-        codecs.commands().prepare();
-        codecs.replies().prepare();
+        /** Makes that group available to operators. */
+        AdministeredGroup administer(RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems);
     }
 
-    private static RaftOptions<Entry> options(NodeContext<?, ?> node, RaftSettings settings) {
-        var defaults = RaftOptions.Proposing.defaults();
-        var timeout = Duration.ofNanos(
-                Math.max(defaults.timeout().toNanos(), 2 * settings.timing().electionTimeoutMaxNanos()));
-        // Requests are forwarded instead of entries, because only the leader may stamp an entry.
-        var options = RaftOptions.of(Entry.class)
-                .named(GROUP)
-                .settings(settings)
-                .proposals(new RaftOptions.Proposing(timeout, defaults.waitingMax(), false));
-        return ReplicaFlags.isJoining(node.arguments()) ? options.members(Membership.NONE) : options;
+    /** Where a request comes from. */
+    enum Origin {
+        /** A client in this node, which has all roles. */
+        LOCAL,
+
+        /** A client whose request has been authorized. */
+        CLIENT,
+
+        /** Another member. Its request is not forwarded, so that members who disagree on the leader do not loop. */
+        MEMBER
+    }
+
+    private final String address;
+    private final MemberSettings settings;
+    private final JsonProtocol json;
+    private final ReplicatedMachine<C, R, S> machine;
+    private final RaftService<Entry> raft;
+    private final AdministeredGroup admin;
+    private final Engine engine;
+    private final Meters meters;
+    private final GroupClock clock;
+    private final Applier applier;
+    private final HashComparison hashes;
+    private final Leadership leadership;
+    private final Recovery recovery;
+    private final Admission<C> admission;
+    private final Watches watches;
+
+    /**
+     * Adds a Raft group to a node, and starts to apply its log to a machine.
+     *
+     * @param address the name of the group in requests
+     * @throws IOException if a machine on disk cannot continue from its last commit
+     */
+    Member(
+            NodeContext<ReplicaProtocol, Runnable> node,
+            Host host,
+            SteadyClock steady,
+            String address,
+            RaftOptions<Entry> options,
+            Program<C, R, S> program,
+            MachineStorage<C, R, S> storage,
+            MemberSettings settings)
+            throws IOException {
+        this.address = address;
+        this.settings = settings;
+        var group = options.group();
+        var hooks = SimulationHooks.of(node);
+        json = program.codecs().json();
+        machine = storage.replicated();
+        raft = host.addRaft(options, this::onRaftEvent);
+        admin = host.administer(raft, options, this::ownProblems);
+        var quota = new StateQuota(quotaBytes(node, storage, settings), storage.state()::measure, node::nowNanos);
+        engine = new Engine(group, raft, admin, storage.state(), quota, new Driver());
+        meters = new Meters(node.monitoring(), group);
+        clock = new GroupClock(steady);
+
+        // Other versions of the program may represent the same state differently.
+        var name = "the machine of " + group + " in version " + program.version();
+        applier = new Applier(raft, engine, storage, quota, hooks, name);
+        var members = new Members(node, raft, json, address);
+        hashes = new HashComparison(
+                node, members, storage, engine, group, program.version(), settings.hashInterval(), meters);
+        leadership = new Leadership(node, raft, engine, members, term -> leaderOf(term, node, members), options);
+        applier.onChange(this::stateChanged);
+        boolean rollsBack = settings.rollsBack().orElse(hooks.equals(SimulationHooks.NONE));
+        recovery = new Recovery(node, raft, engine, machine, applier, members, leadership, group, rollsBack);
+        admission = new Admission<>(program, machine, engine, quota, applier);
+        watches = new Watches(
+                node, machine, engine, applier, meters.gauge("replica_watches", "Watches that wait at this node."));
+        admin.refuseBy(index -> serve(new Wire.Refuse(address, index), Origin.CLIENT));
+        program.codecs().commands().prepare();
+        program.codecs().replies().prepare();
+    }
+
+    private static long quotaBytes(NodeContext<?, ?> node, MachineStorage<?, ?, ?> storage, MemberSettings settings) {
+        long usual = storage.state() instanceof State.OnDisk ? 0 : node.memoryBytes() / DEFAULT_QUOTA_HEAP_SHARE;
+        return ReplicaFlags.in(node.arguments()).quotaOr(settings.quotaBytes().orElse(usual));
+    }
+
+    private Leader leaderOf(long term, NodeContext<?, Runnable> node, Members members) {
+        var summary = applier.summary();
+        clock.applied(summary.timeNanos(), false);
+        return new Leader(node, engine, applier, members, hashes, settings, new Stamps(node, clock, summary, term));
+    }
+
+    private final class Driver implements Engine.Driver {
+        @Override
+        public Promise<Control.Result> propose(Control control) {
+            return serve(new Wire.Step(address, control), Origin.CLIENT).map(reply -> ((Wire.StepOk) reply).result());
+        }
+
+        @Override
+        public void restored(long index) {
+            applier.refresh();
+        }
     }
 
     private void onRaftEvent(RaftEvent<Entry> event) {
-        admin.onEvent(event);
-        switch (event) {
-            case RaftEvent.Committed<Entry>(long index, long term, var entry, boolean here) -> {
-                applier.apply(index, term, entry);
-                persistence.delivered(index);
-                if (entry.operation() instanceof Entry.Hash) {
-                    hashes.compute(index);
-                }
+        if (event instanceof RaftEvent.Committed<Entry>(long index, long term, var entry, boolean here)) {
+            recovery.delivered(index, entry, here);
+            applier.apply(index, term, entry);
+            if (entry.operation() instanceof Entry.Hash) {
+                hashes.compute(index);
             }
-            case RaftEvent.SnapshotRequested<Entry>(long index) -> persistence.snapshotRequested(index);
-            case RaftEvent.LeaderChanged<Entry> changed -> {
-                if (changed.role() == RoleName.LEADER) {
-                    persistence.checkLeaderHasLog();
-                }
-                leadership.changed(changed);
-            }
-            case RaftEvent.MembershipChanged<Entry> changed -> hashes.membersChanged(changed.members());
-            default -> throw new InvariantViolation("a replica that uses promises and streams has received " + event);
+            return;
         }
+        engine.onEvent(event);
+        if (event instanceof RaftEvent.LeaderChanged<Entry> changed) {
+            clock.leaderKnown(changed.leader().isPresent());
+            leadership.changed(changed);
+        } else if (event instanceof RaftEvent.MembershipChanged<Entry> changed) {
+            hashes.membersChanged(changed.members());
+        }
+    }
+
+    private void stateChanged() {
+        var summary = applier.summary();
+        clock.applied(summary.timeNanos(), leadership.token().isPresent());
+        meters.update(summary);
+        leadership.stateChanged();
     }
 
     // ---- requests
 
-    private Role requiredRole(ReplicaProtocol request) {
-        return switch (request) {
-            case ReplicaProtocol.Submit submit ->
-                codecs.roleOf(decode(submit.command())).orElse(Role.WRITE);
-            case ReplicaProtocol.Query query ->
-                codecs.roleOf(decode(query.command())).orElse(Role.READ);
-            default -> Role.MEMBER;
-        };
-    }
-
-    private C decode(Encoded command) {
-        try {
-            return command.decode(codecs.commands());
-        } catch (IllegalArgumentException e) {
-            throw new RpcError(
-                    ErrorCode.MALFORMED_REQUEST,
-                    "this is not a command of version " + state.supportedVersion() + " of the program: "
-                            + e.getMessage());
-        }
-    }
-
-    /** Handles a message from a client or from another member. */
-    public void receive(Message<ReplicaProtocol> message, Network<ReplicaProtocol> network) {
-        if (message.payload() instanceof ReplicaProtocol.StateHash hash) {
-            hashes.receive(message.src(), hash);
-            return;
-        }
-        boolean isFromClient = !(network.principal().orElse(null) instanceof Principal.Peer);
-        serve(message.payload(), isFromClient).whenDone(outcome -> {
-            switch (outcome) {
-                case Outcome.Ok<ReplicaProtocol>(var reply) -> network.reply(message, reply);
-                case Outcome.Failed<ReplicaProtocol>(var error) -> network.reply(message, error.code(), error.text());
-                case Outcome.Unknown<ReplicaProtocol>(var error) -> network.reply(message, error.code(), error.text());
-            }
-        });
-    }
-
     /** Serves a request of a client in this node. The callbacks of the promise must not throw. */
-    public Promise<ReplicaProtocol> serve(ReplicaProtocol request) {
+    public Promise<Wire> serveLocally(Wire.Request request) {
         try {
-            return serve(request, true);
+            return serve(request, Origin.LOCAL);
         } catch (RpcError refusal) {
             return Promise.of(Outcome.of(refusal));
         }
     }
 
-    private Promise<ReplicaProtocol> serve(ReplicaProtocol request, boolean mayForward) {
-        return switch (request) {
-            case ReplicaProtocol.Submit(long session, long sequence, long acknowledged, var command) ->
-                leadership.serve(
-                        request,
-                        mayForward,
-                        leader -> leader.submit(new Entry.Command(
-                                new SessionRequest(session, sequence, acknowledged),
-                                codecs.versionOf(decode(command)),
-                                command)));
-            case ReplicaProtocol.OpenSession() ->
-                leadership.serve(request, mayForward, leader -> leader.propose(new Entry.Open()));
-            case ReplicaProtocol.CloseSession(long session) ->
-                leadership.serve(request, mayForward, leader -> leader.propose(new Entry.Close(session)));
-            case ReplicaProtocol.Query(var encoded) -> {
-                var command = decode(encoded);
-                yield applier.readCurrent(() -> state.query(command));
+    /** Serves a request of a client whose parts have yet to be authorized. */
+    Promise<Wire> serveClient(Wire.Request request, Gate gate) {
+        switch (request) {
+            case Wire.Submit submit -> {
+                var batch = admission.batch(submit);
+                admission.authorize(batch, gate);
+                return submit(batch, true);
             }
-            case ReplicaProtocol.Watch watch -> watches.serve(watch);
-            case ReplicaProtocol.ProgramVersion() ->
-                Promise.of(new Outcome.Ok<>(new ReplicaProtocol.ProgramVersionOk(settings.version())));
-            default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
+            case Wire.Query query -> {
+                var command = admission.decode(query.command());
+                admission.authorize(query, command, gate);
+                return query(command);
+            }
+            case Wire.Open open -> admission.authorize(new ReplicaProtocol.OpenSession(), gate);
+            case Wire.Close close -> admission.authorize(new ReplicaProtocol.CloseSession(close.session()), gate);
+            case Wire.Watch watch -> admission.authorize(new ReplicaProtocol.Watch(watch.prefix(), watch.after()), gate);
+            default -> throw new RpcError(ErrorCode.PERMISSION_DENIED, "only members may send this request");
+        }
+        return serve(request, Origin.CLIENT);
+    }
+
+    Promise<Wire> serve(Wire.Request request, Origin origin) {
+        boolean mayForward = origin != Origin.MEMBER;
+        return switch (request) {
+            case Wire.Submit submit -> submit(admission.batch(submit), mayForward);
+            case Wire.Query query -> query(admission.decode(query.command()));
+            case Wire.Watch watch -> watches.serve(watch, origin == Origin.LOCAL);
+            case Wire.Open open -> leadership.serve(open, mayForward, leader -> leader.propose(new Entry.Open()));
+            case Wire.Close close ->
+                leadership.serve(close, mayForward, leader -> leader.propose(new Entry.Close(close.session())));
+            case Wire.Step step -> leadership.serve(step, mayForward, leader -> leader.restore(step.control()));
+            case Wire.Probe probe -> Promises.ok(recovery.report(settings.version()));
+            case Wire.Refuse refuse -> recovery.refuse(refuse, mayForward);
         };
     }
 
+    private Promise<Wire> submit(Batch<C> batch, boolean mayForward) {
+        return leadership.serve(batch.request(), mayForward, leader -> admission.submit(batch, leader));
+    }
+
+    private Promise<Wire> query(C command) {
+        return engine.readCurrent(() -> machine.query(command)).map(answer -> Wire.Answers.of(answer.get()));
+    }
+
+    /** Returns the role that a request of the public protocol requires. */
+    Role roleOf(ReplicaProtocol request) {
+        return admission.roleOf(request);
+    }
+
+    void authorize(ReplicaProtocol request, Gate gate) {
+        admission.authorize(request, gate);
+    }
+
+    /** Serves a message of the public protocol that has been authorized, and returns its reply if it has one. */
+    Optional<Promise<ReplicaProtocol>> serve(String sender, ReplicaProtocol request, Origin origin) {
+        if (request instanceof ReplicaProtocol.StateHash hash) {
+            hashes.receive(sender, hash);
+            return Optional.empty();
+        }
+        return Optional.of(json.serve(address, request, translated -> serve(translated, origin)));
+    }
+
     /** Returns a promise of the result of {@code reader} on a state that includes every acknowledged command. */
-    public <T> Promise<T> read(Function<? super S, ? extends T> reader) {
-        return applier.readCurrent(() -> state.read(reader));
+    public <T extends @Nullable Object> Promise<Attempt<Indexed<T>>> read(Function<? super S, ? extends T> reader) {
+        return engine.readCurrent(() -> machine.<T>read(reader));
     }
 
     // ---- status
+
+    /** Returns the name of the group in requests. */
+    public String address() {
+        return address;
+    }
 
     public RaftService<?> raft() {
         return raft;
     }
 
-    public GroupAdmin admin() {
+    public AdministeredGroup admin() {
         return admin;
     }
 
@@ -220,22 +279,50 @@ public final class Member<C, R, S extends Machine<C, R>> {
         return leadership.leaderId();
     }
 
-    /** Registers a listener for the term in which this member leads and has caught up, starting with the current one. */
+    /** Registers a listener for the fencing token with which this member leads, starting with the current one. */
     public void onLeadership(Consumer<OptionalLong> listener) {
         leadership.onChange(listener);
-        if (leadership.term().isPresent()) {
-            listener.accept(leadership.term());
+        if (leadership.token().isPresent()) {
+            listener.accept(leadership.token());
         }
     }
 
     private List<String> ownProblems() {
-        return Stream.concat(persistence.problem().stream(), hashes.problems().stream())
-                .toList();
+        var summary = applier.summary();
+        var problems = new ArrayList<String>();
+        recovery.problem().ifPresent(problems::add);
+        engine.refusal().filter(reason -> summary.logIndex() > 0).ifPresent(problems::add);
+        problems.addAll(engine.problems());
+        problems.addAll(hashes.problems());
+        if (summary.areSessionsFull()) {
+            problems.add("the group has " + summary.sessions() + " sessions, so each new client evicts the longest idle"
+                    + " one. Close clients that are no longer needed, or shorten the session timeout");
+        }
+        return problems;
     }
 
-    /** Ends this member's work, when the node has handled its last event. */
-    public void shutDown() {
-        leadership.resign();
-        persistence.shutDown();
+    // ---- stopping
+
+    /** Commits and closes the machine, after the group has been stopped at a node that keeps running. */
+    Promise<Boolean> stop() {
+        leadership.suspend("the group has been stopped at this node");
+        recovery.stop();
+        meters.unregister();
+        return engine.stop();
+    }
+
+    /** Commits and closes the machine, when the node has handled its last event. */
+    void shutDown() {
+        leadership.suspend("the node is shutting down");
+        try {
+            engine.close(true);
+        } catch (IOException e) {
+            throw new InvariantViolation("the replica cannot commit and close the machine: " + e, e);
+        }
+    }
+
+    /** Closes the machine without committing it, after the node has ended. Any thread may call this. */
+    void close() throws IOException {
+        engine.close(false);
     }
 }

@@ -5,12 +5,16 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
-import dev.gyre.replica.ReplicaProtocol;
-import dev.gyre.replica.state.ReplicatedState;
+import dev.gyre.raft.admin.Promises;
+import dev.gyre.raft.engine.Attempt;
+import dev.gyre.raft.engine.Engine;
+import dev.gyre.replica.state.ReplicatedMachine;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.SequencedSet;
+import java.util.function.DoubleConsumer;
 
 /**
  * Serves watches as long polls on the replicated history of events. The node keeps nothing about a watch between two
@@ -24,7 +28,7 @@ final class Watches {
 
     private static final class Poll {
         final String prefix;
-        final Promise<ReplicaProtocol> reply = new Promise<>();
+        final Promise<Wire> reply = new Promise<>();
 
         /** Advances past the events of other topics, which may be discarded while the poll waits. */
         long after;
@@ -34,7 +38,7 @@ final class Watches {
             this.after = after;
         }
 
-        void complete(Outcome<ReplicaProtocol> outcome) {
+        void complete(Outcome<Wire> outcome) {
             if (!reply.isDone()) {
                 reply.complete(outcome);
             }
@@ -42,35 +46,46 @@ final class Watches {
     }
 
     private final NodeContext<?, Runnable> node;
-    private final ReplicatedState<?, ?, ?> state;
-    private final StateExecutor executor;
+    private final ReplicatedMachine<?, ?, ?> machine;
+    private final Engine engine;
     private final Applier applier;
+    private final DoubleConsumer gauge;
     private final SequencedSet<Poll> waiting = new LinkedHashSet<>();
+    private int openCount;
     private long lastEventIndex;
     private boolean isWakeUpPending;
 
-    Watches(NodeContext<?, Runnable> node, ReplicatedState<?, ?, ?> state, StateExecutor executor, Applier applier) {
+    Watches(
+            NodeContext<?, Runnable> node,
+            ReplicatedMachine<?, ?, ?> machine,
+            Engine engine,
+            Applier applier,
+            DoubleConsumer gauge) {
         this.node = node;
-        this.state = state;
-        this.executor = executor;
+        this.machine = machine;
+        this.engine = engine;
         this.applier = applier;
+        this.gauge = gauge;
         applier.onChange(this::stateChanged);
     }
 
-    Promise<ReplicaProtocol> serve(ReplicaProtocol.Watch watch) {
+    /** @param isLocal whether the client is in this node, and so cannot move to another */
+    Promise<Wire> serve(Wire.Watch watch, boolean isLocal) {
         if (watch.after().isEmpty()) {
-            return applier.readCurrent(
-                    () -> new ReplicaProtocol.WatchOk(state.summary().index(), List.of()));
+            return engine.<Wire>readCurrent(() -> new Wire.Events(machine.summary().index(), List.of()))
+                    .map(Attempt::get);
         }
-        if (waiting.size() >= MAX_WAITING) {
-            return Promise.of(Outcome.of(
-                    new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, MAX_WAITING + " watches are already waiting")));
+        if (openCount >= MAX_WAITING) {
+            return Promises.unavailable(MAX_WAITING + " watches are already waiting");
         }
         var poll = new Poll(watch.prefix(), watch.after().getAsLong());
-        var timeout = node.timers().after(WAIT, () -> expire(poll));
+        long logIndex = applier.summary().logIndex();
+        var timeout = node.timers().after(WAIT, () -> expire(poll, isLocal ? logIndex : 0));
+        gauge.accept(++openCount);
         poll.reply.whenDone(outcome -> {
             timeout.cancel();
             waiting.remove(poll);
+            gauge.accept(--openCount);
         });
         look(poll);
         return poll.reply;
@@ -78,8 +93,8 @@ final class Watches {
 
     private void look(Poll poll) {
         long after = poll.after;
-        executor.read(() -> state.events(poll.prefix, after)).whenDone(outcome -> {
-            if (outcome instanceof Outcome.Ok<ReplicaProtocol>(ReplicaProtocol.WatchOk page)
+        engine.read(() -> machine.events(poll.prefix, after)).map(Attempt::get).whenDone(outcome -> {
+            if (outcome instanceof Outcome.Ok<Wire>(Wire.Events page)
                     && page.events().isEmpty()
                     && !poll.reply.isDone()) {
                 poll.after = page.index();
@@ -106,18 +121,22 @@ final class Watches {
         polls.forEach(this::look);
     }
 
-    /** Confirms with the leader that there are no events, so that a client does not stay at a member that is cut off. */
-    private void expire(Poll poll) {
+    /**
+     * Confirms with the leader that there are no events, so that a client does not stay at a member that is cut off.
+     *
+     * @param localLogIndex for a client in this node, the last entry that had been applied when its poll began
+     */
+    private void expire(Poll poll, long localLogIndex) {
+        // A node that has applied entries, is not a member and gets no further ones is not merely waiting to be added.
+        var refusal = engine.refusal()
+                .filter(reason -> localLogIndex > 0 && localLogIndex == applier.summary().logIndex());
+        if (refusal.isPresent()) {
+            poll.complete(Outcome.of(new RpcError(ErrorCode.ABORT, refusal.get())));
+            return;
+        }
         long after = poll.after;
-        applier.readCurrent(() -> {
-                    long index = state.summary().index();
-                    return after <= index
-                            ? state.events(poll.prefix, after)
-                            : new ReplicaProtocol.Refused(
-                                    ReplicaProtocol.EVENTS_DISCARDED.value(),
-                                    "cannot watch from index " + after + ": the log ends at index " + index
-                                            + ". If the group was created anew, read its state and watch from there");
-                })
+        engine.readCurrent(() -> machine.currentEvents(poll.prefix, after))
+                .map(Attempt::get)
                 .whenDone(poll::complete);
     }
 }

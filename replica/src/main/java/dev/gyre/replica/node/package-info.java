@@ -1,7 +1,9 @@
 /**
- * The work of one member: applying the log, serving requests, leading, and comparing its state with the other members.
+ * The work of the members at one node: applying the log, serving requests, leading, comparing states, and getting past a
+ * command that fails.
  *
- * <p>{@link dev.gyre.replica.node.Member} is the place to start. All classes are confined to the node's thread.
+ * <p>{@link dev.gyre.replica.node.ReplicaNode} and {@link dev.gyre.replica.node.Member} are the places to start. All
+ * classes are confined to the node's thread.
  */
 @NullMarked
 package dev.gyre.replica.node;

@@ -1,45 +1,20 @@
 package dev.gyre.replica.state;
 
 import com.fasterxml.jackson.databind.JavaType;
-import dev.gyre.core.Requires;
-import dev.gyre.core.Role;
 import dev.gyre.core.codec.Json;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.replica.Machine;
-import dev.gyre.replica.Since;
-import java.lang.annotation.Annotation;
+import dev.gyre.replica.wire.JsonProtocol;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The codecs of a machine's commands and replies, and what the annotations of its commands declare.
+ * The codecs of a machine's commands and replies. All methods are thread-safe.
  *
- * @param commandType the declared class of the commands
- * @param replyType the declared class of the replies and events
+ * @param commandType the declared type of the commands
+ * @param replyType the declared type of the replies and events
  */
-public record Codecs<C, R>(Class<?> commandType, Class<?> replyType, EntryCodec<C> commands, EntryCodec<R> replies) {
-    /** The declarations of a command's class, or else of the nearest supertype that has them. */
-    private record Declared(int version, Optional<Role> role) {}
-
-    private static final ClassValue<Declared> DECLARED = new ClassValue<>() {
-        @Override
-        protected Declared computeValue(Class<?> type) {
-            var since = nearest(type, Since.class).map(Since::value);
-            if (since.isPresent() && since.get() < 1) {
-                throw new IllegalArgumentException(
-                        type.getName() + " has @Since(" + since.get() + "), but versions start at 1");
-            }
-            return new Declared(since.orElse(1), nearest(type, Requires.class).map(Requires::value));
-        }
-    };
-
-    private static <A extends Annotation> Optional<A> nearest(Class<?> type, Class<A> annotation) {
-        return Optional.ofNullable(type.getAnnotation(annotation))
-                .or(() -> Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
-                        .flatMap(parent -> nearest(parent, annotation).stream())
-                        .findFirst());
-    }
-
+public record Codecs<C, R>(JavaType commandType, JavaType replyType, EntryCodec<C> commands, EntryCodec<R> replies) {
     /**
      * Returns the codecs for the types that a machine's class declares. JSON is used where no codec is given.
      *
@@ -53,37 +28,48 @@ public record Codecs<C, R>(Class<?> commandType, Class<?> replyType, EntryCodec<
                     + " as in \"implements Machine<Command, Reply>\"");
         }
         return new Codecs<>(
-                types[0].getRawClass(),
-                types[1].getRawClass(),
-                commands.orElseGet(() -> json(types[0])),
-                replies.orElseGet(() -> json(types[1])));
+                types[0],
+                types[1],
+                commands.orElseGet(() -> JsonValueCodec.of(types[0])),
+                replies.orElseGet(() -> JsonValueCodec.of(types[1])));
     }
 
-    @SuppressWarnings("unchecked") // The type is the one that the machine declares for T.
-    private static <T> EntryCodec<T> json(JavaType type) {
-        var raw = (Class<T>) type.getRawClass();
-        boolean isMessage = !type.hasGenericTypes() && (raw.isRecord() || (raw.isInterface() && raw.isSealed()));
-        return isMessage ? EntryCodec.json(raw) : new JsonValueCodec<>(type);
+    public JsonProtocol json() {
+        return new JsonProtocol(commands, replies);
     }
 
-    /** Returns the program version that a command needs. */
-    public int versionOf(C command) {
-        return DECLARED.get(command.getClass()).version();
+    /** A binary codec may return the application's own array, or a value that wraps the array that it is given. */
+    private static byte[] unshared(byte[] bytes, EntryCodec<?> codec) {
+        return codec.isJson() ? bytes : bytes.clone();
     }
 
-    /** Returns the role that a command declares for its senders. */
-    public Optional<Role> roleOf(C command) {
-        return DECLARED.get(command.getClass()).role();
+    public byte[] encodeCommand(C command) {
+        return unshared(commands.encode(command), commands);
     }
 
-    /** Returns the highest version of any command. */
+    public C decodeCommand(byte[] bytes) {
+        return commands.decode(unshared(bytes, commands));
+    }
+
+    public byte[] encodeReply(R reply) {
+        return unshared(replies.encode(reply), replies);
+    }
+
+    public R decodeReply(byte[] bytes) {
+        return replies.decode(unshared(bytes, replies));
+    }
+
+    public Declarations declarationsOf(C command) {
+        return Declarations.of(command);
+    }
+
+    /** Returns the highest version of any command, and of anything in one. */
     public int highestVersion() {
-        return highestVersion(commandType);
+        return Declarations.highestVersion(classesOf(commandType).toList());
     }
 
-    private static int highestVersion(Class<?> type) {
-        var subtypes = type.isSealed() ? Stream.of(type.getPermittedSubclasses()) : Stream.<Class<?>>empty();
-        return subtypes.mapToInt(Codecs::highestVersion)
-                .reduce(DECLARED.get(type).version(), Math::max);
+    private static Stream<Class<?>> classesOf(JavaType type) {
+        var parts = Stream.concat(Stream.ofNullable(type.getContentType()), type.getBindings().getTypeParameters().stream());
+        return Stream.concat(Stream.of(type.getRawClass()), parts.flatMap(Codecs::classesOf));
     }
 }

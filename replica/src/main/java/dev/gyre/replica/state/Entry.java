@@ -1,17 +1,28 @@
 package dev.gyre.replica.state;
 
+import dev.gyre.raft.engine.Control;
 import dev.gyre.raft.session.SessionRequest;
-import dev.gyre.replica.Encoded;
+import dev.gyre.replica.wire.Call;
+import dev.gyre.replica.wire.Command;
+import dev.gyre.replica.wire.Wire;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An entry of a replica's log. Only a leader that has applied all earlier terms creates entries, and it stamps them with
  * its own clock. This is what keeps the replicated time from jumping ahead of real time.
  *
+ * <p>A group that release 0.2.0 has founded writes JSON until all its members can read the binary format. The first
+ * binary entry switches the group to the current rules for good. Entries in JSON keep the rules of that release, so that
+ * its members stay in step, and so that an old log yields the same state.
+ *
  * @param group the identity of the group, which its first leader draws at random
  * @param term the term in which the leader stamped the entry; it has no effect if it is committed in another
  * @param timeNanos the replicated time
+ * @param wallClockMicros the leader's time of day. It only keeps numbers rising where a history has been lost.
  */
-public record Entry(long group, long term, long timeNanos, Operation operation) {
+public record Entry(
+        boolean isBinary, long group, long term, long timeNanos, long wallClockMicros, Operation operation) {
     /** The effect of an entry, after the time has advanced and the timers that are due have fired. */
     public sealed interface Operation {}
 
@@ -25,15 +36,33 @@ public record Entry(long group, long term, long timeNanos, Operation operation) 
     public record Close(long session) implements Operation {}
 
     /**
-     * Applies a client's command.
+     * Applies consecutive commands of a session, as {@link Wire.Submit} describes them. An entry in JSON has one.
      *
-     * @param version the program version that the command needs, so that a member can refuse it without decoding it
+     * @param version the program version that they need
+     * @param decoded at the leader, the commands as it has decoded them to check them; otherwise empty. Each is taken
+     *     out when it is applied, because the machine may change it.
      */
-    public record Command(SessionRequest request, int version, Encoded command) implements Operation {}
+    @SuppressWarnings("ArrayRecordComponent") // Never compared.
+    public record Commands(
+            SessionRequest first, boolean isOrdered, int version, List<Command> commands, @Nullable Object[] decoded)
+            implements Operation {}
 
     /** Raises the active program version, and sets the session timeout. */
     public record Configure(int version, long sessionTimeoutNanos) implements Operation {}
 
     /** Makes every member compute the hash of its state. */
     public record Hash() implements Operation {}
+
+    /**
+     * Begins a leadership, and draws its fencing token.
+     *
+     * @param logNumber Raft's number of the group. It changes when the log is recovered from a copy.
+     */
+    public record Lead(Configure settings, long logNumber) implements Operation {}
+
+    /** A step of a restore. It is valid in any term, and does not advance the time. */
+    public record Restore(Control control) implements Operation {}
+
+    /** The decision that a call in an earlier entry is not made. It is valid in any term, and does not advance the time. */
+    public record Refuse(Call call, String reason) implements Operation {}
 }

@@ -1,12 +1,13 @@
 package dev.gyre.replica.state;
 
 import dev.gyre.replica.Context;
-import dev.gyre.replica.Encoded;
-import dev.gyre.replica.Published;
+import dev.gyre.replica.wire.Notice;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
-/** The context of one entry, which its timers and its command share, or that of a query. */
+/** The context of one call of the machine. */
 final class EntryContext<C, R> implements Context<C, R> {
     private static final long GOLDEN_GAMMA = 0x9e3779b97f4a7c15L;
 
@@ -16,13 +17,14 @@ final class EntryContext<C, R> implements Context<C, R> {
     private final Ledger ledger;
     private final Codecs<C, R> codecs;
     private boolean isWritable;
+    private long session;
+    private long seededIndex = -1;
     private long randomState;
 
-    EntryContext(Ledger ledger, Codecs<C, R> codecs, boolean isWritable) {
+    /** Creates a context that is as restricted as that of a query, except during {@link #open}. */
+    EntryContext(Ledger ledger, Codecs<C, R> codecs) {
         this.ledger = ledger;
         this.codecs = codecs;
-        this.isWritable = isWritable;
-        this.randomState = mix(ledger.group + mix(ledger.index));
     }
 
     /** The finalizer of SplitMix64. It is spelled out because the JDK's generators may change between releases. */
@@ -32,7 +34,17 @@ final class EntryContext<C, R> implements Context<C, R> {
         return bits ^ (bits >>> 31);
     }
 
-    /** Ends the entry, so that a machine that has kept the context cannot change the ledger. */
+    /** Begins a call for the given session, or for none if that is 0. */
+    void open(long sessionId) {
+        isWritable = true;
+        session = sessionId;
+        if (seededIndex != index()) { // the calls of an entry in JSON share one index and one sequence of numbers
+            seededIndex = index();
+            randomState = mix(ledger.counters.group + mix(seededIndex));
+        }
+    }
+
+    /** Ends the call, so that a machine that has kept the context cannot change the ledger. */
     void close() {
         isWritable = false;
     }
@@ -46,17 +58,22 @@ final class EntryContext<C, R> implements Context<C, R> {
 
     @Override
     public long index() {
-        return ledger.index;
+        return ledger.counters.index;
+    }
+
+    @Override
+    public OptionalLong session() {
+        return session == 0 ? OptionalLong.empty() : OptionalLong.of(session);
     }
 
     @Override
     public Duration time() {
-        return Duration.ofNanos(ledger.sessions.timeNanos());
+        return Duration.ofNanos(ledger.timeNanos());
     }
 
     @Override
     public int version() {
-        return ledger.version;
+        return ledger.counters.version;
     }
 
     @Override
@@ -74,19 +91,19 @@ final class EntryContext<C, R> implements Context<C, R> {
         if (!delay.isPositive()) {
             throw new IllegalArgumentException("timer \"" + key + "\": the delay must be positive, but was " + delay);
         }
-        long deadline = ledger.sessions.timeNanos() + (delay.compareTo(MAX_DELAY) < 0 ? delay : MAX_DELAY).toNanos();
-        ledger.timers.put(new TimerTable.Pending(key, deadline, Encoded.of(command, codecs.commands())));
+        long deadline = ledger.timeNanos() + (delay.compareTo(MAX_DELAY) < 0 ? delay : MAX_DELAY).toNanos();
+        ledger.schedule(new TimerTable.Pending(Objects.requireNonNull(key, "key"), deadline, codecs.encodeCommand(command)));
     }
 
     @Override
     public boolean cancel(String key) {
         requireWritable("cancel");
-        return ledger.timers.cancel(key);
+        return ledger.cancel(key);
     }
 
     @Override
     public void publish(String topic, R event) {
         requireWritable("publish");
-        ledger.events.add(new Published<>(ledger.index, topic, Encoded.of(event, codecs.replies())));
+        ledger.publish(new Notice(index(), Objects.requireNonNull(topic, "topic"), codecs.encodeReply(event)));
     }
 }

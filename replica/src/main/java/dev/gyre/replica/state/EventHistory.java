@@ -1,79 +1,108 @@
 package dev.gyre.replica.state;
 
-import dev.gyre.replica.Encoded;
-import dev.gyre.replica.Published;
 import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.wire.Answer;
+import dev.gyre.replica.wire.Notice;
+import dev.gyre.replica.wire.Wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The latest events of a machine, from which watches are served. The events of one entry are retained, discarded and
+ * The latest events of a machine, from which watches are served. The events of one index are retained, discarded and
  * returned together, so that an index is all that a watch needs to resume.
  */
 final class EventHistory {
     /** The size at which a reply to a watch is cut off: an eighth of the usual limit for a message. */
     private static final int PAGE_BYTES = 1 << 20;
 
+    /** The largest reply that fits into a message. */
+    private static final int MAX_PAGE_BYTES = 7 << 20;
+
     /** The JSON around the topic and the event. */
     private static final int EVENT_OVERHEAD_BYTES = 48;
 
-    private final NavigableMap<Long, List<Published<Encoded>>> byIndex = new TreeMap<>();
+    private final NavigableMap<Long, List<Notice>> byIndex = new TreeMap<>();
     private final long maxBytes;
+    private final boolean isJson;
+
+    /** The last event that was discarded before this history was read or created. Its topics are not known. */
+    private final long unknownIndex;
+
+    private final DiscardedTopics discardedTopics = new DiscardedTopics();
     private long bytes;
     private long discardedIndex;
 
-    EventHistory(long maxBytes, long discardedIndex, List<Published<Encoded>> events) {
+    /** @param isJson whether events are JSON. Others take a third more in a reply of the public protocol. */
+    EventHistory(long maxBytes, boolean isJson, long discardedIndex) {
         this.maxBytes = maxBytes;
+        this.isJson = isJson;
         this.discardedIndex = discardedIndex;
-        events.forEach(this::add);
+        unknownIndex = discardedIndex;
     }
 
-    private static long sizeOf(Published<Encoded> event) {
-        return (long) EVENT_OVERHEAD_BYTES
-                + event.topic().length()
-                + event.event().json().length();
+    private long sizeOf(Notice notice) {
+        long length = notice.event().length;
+        return EVENT_OVERHEAD_BYTES + notice.topic().length() + (isJson ? length : 4 * length / 3);
     }
 
-    void add(Published<Encoded> event) {
-        byIndex.computeIfAbsent(event.index(), index -> new ArrayList<>()).add(event);
-        bytes += sizeOf(event);
+    void add(Notice notice) {
+        byIndex.computeIfAbsent(notice.index(), index -> new ArrayList<>(1)).add(notice);
+        bytes += sizeOf(notice);
         while (bytes > maxBytes && byIndex.size() > 1) {
             var oldest = byIndex.pollFirstEntry();
             discardedIndex = oldest.getKey();
-            bytes -= oldest.getValue().stream().mapToLong(EventHistory::sizeOf).sum();
+            for (var discarded : oldest.getValue()) {
+                bytes -= sizeOf(discarded);
+                discardedTopics.add(discarded.topic(), discardedIndex);
+            }
         }
     }
 
-    /** Returns the reply to a watch, in a state whose last entry has the index {@code applied}. */
-    ReplicaProtocol read(String prefix, long after, long applied) {
-        if (after < discardedIndex) {
-            return new ReplicaProtocol.Refused(
-                    ReplicaProtocol.EVENTS_DISCARDED.value(),
-                    "cannot watch from index " + after + ": the events up to index " + discardedIndex
-                            + " have been discarded. Read the current state and watch from there, or retain more"
-                            + " events with ReplicaSpec.withEventHistory");
+    /** Returns the reply to a watch, in a state whose last command has the index {@code applied}. */
+    Wire read(String prefix, long after, long applied) {
+        if (after < unknownIndex || (after < discardedIndex && discardedTopics.mayInclude(prefix, after))) {
+            return refusal(
+                    after,
+                    "the events up to index " + discardedIndex + " have been discarded. Read the current state and"
+                            + " watch from there, or retain more events with ReplicaSpec.withEventHistory");
         }
-        var events = new ArrayList<Published<Encoded>>();
+        var events = new ArrayList<Notice>();
         long pageBytes = 0;
+        long completeIndex = after;
         for (var entry : byIndex.tailMap(after, false).entrySet()) {
-            for (var event : entry.getValue()) {
-                if (event.topic().startsWith(prefix)) {
-                    events.add(event);
-                    pageBytes += sizeOf(event);
+            int earlier = events.size();
+            for (var notice : entry.getValue()) {
+                if (notice.topic().startsWith(prefix)) {
+                    events.add(notice);
+                    pageBytes += sizeOf(notice);
                 }
             }
-            if (pageBytes >= PAGE_BYTES) {
-                return new ReplicaProtocol.WatchOk(entry.getKey(), List.copyOf(events));
+            if (pageBytes > MAX_PAGE_BYTES && earlier == 0) {
+                return refusal(
+                        after,
+                        "the events at index " + entry.getKey() + " take " + pageBytes + " bytes, and a watch can"
+                                + " receive at most " + MAX_PAGE_BYTES + " for one command. Read the current state"
+                                + " and watch from there, and publish less per command");
             }
+            if (pageBytes > PAGE_BYTES && earlier > 0) {
+                return new Wire.Events(completeIndex, List.copyOf(events.subList(0, earlier)));
+            }
+            completeIndex = entry.getKey();
         }
-        return new ReplicaProtocol.WatchOk(Math.max(after, applied), List.copyOf(events));
+        return new Wire.Events(Math.max(after, applied), events);
     }
 
-    /** Returns the index of the latest event, or 0 if there is none. */
+    /** Returns the reply that ends a watch. */
+    static Wire refusal(long after, String reason) {
+        return Wire.Answers.of(
+                Answer.Refused.by(ReplicaProtocol.EVENTS_DISCARDED, "cannot watch from index " + after + ": " + reason));
+    }
+
+    /** Returns the index of the latest event, retained or not, or 0 if there is none. */
     long lastIndex() {
-        return byIndex.isEmpty() ? 0 : byIndex.lastKey();
+        return byIndex.isEmpty() ? discardedIndex : byIndex.lastKey();
     }
 
     /** Returns the index of the latest event that has been discarded, or 0. */
@@ -81,7 +110,11 @@ final class EventHistory {
         return discardedIndex;
     }
 
-    List<Published<Encoded>> toList() {
+    long sizeBytes() {
+        return bytes;
+    }
+
+    List<Notice> toList() {
         return byIndex.values().stream().flatMap(List::stream).toList();
     }
 }

@@ -1,107 +1,230 @@
 package dev.gyre.replica.state;
 
-import dev.gyre.core.json.JsonRecords;
-import dev.gyre.raft.session.AnswerCodec;
+import dev.gyre.raft.session.SessionOutcome;
+import dev.gyre.raft.session.SessionRequest;
 import dev.gyre.raft.session.SessionSettings;
 import dev.gyre.raft.session.Sessions;
-import dev.gyre.replica.Encoded;
-import dev.gyre.replica.Published;
 import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.wire.Answer;
+import dev.gyre.replica.wire.Binary;
+import dev.gyre.replica.wire.JsonProtocol;
+import dev.gyre.replica.wire.Notice;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** Everything that is replicated apart from the machine: the time, the version, sessions, timers and events. */
+/**
+ * Everything that is replicated apart from the machine: the time, sessions, timers, events, and some {@link Counters}.
+ *
+ * <p>A machine on disk commits every second, and a ledger can take many megabytes. So a ledger can record its changes,
+ * as the calls of its methods, which {@link #replay} repeats on an earlier copy.
+ */
 final class Ledger {
-    /** The version of {@link Stored}. */
-    private static final int FORMAT = 1;
+    /** The number of sessions beyond which the longest idle one is evicted. */
+    static final int MAX_SESSIONS = 10_000;
 
-    private static final int MAX_SESSIONS = 10_000;
     private static final int MAX_ANSWER_BYTES = 1 << 16;
+    private static final long DEFAULT_SESSION_TIMEOUT_NANOS = Duration.ofHours(1).toNanos();
 
-    private static final JsonRecords<Stored> STORED = JsonRecords.of(Stored.class);
+    /** What a ledger needs that is not replicated. */
+    record Settings(JsonProtocol json, long historyBytes) {}
 
-    private static final AnswerCodec<ReplicaProtocol> ANSWERS = new AnswerCodec<>() {
-        private final JsonRecords<ReplicaProtocol> json = JsonRecords.of(ReplicaProtocol.class);
+    final Counters counters = new Counters();
+    private final Settings settings;
+    private Sessions<Answer> sessions;
+    private TimerTable timers = new TimerTable();
+    private EventHistory events;
 
-        @Override
-        public byte[] encode(ReplicaProtocol answer) {
-            return json.encode(answer);
-        }
+    /** The changes since {@link #recordChanges}, or null if they are not recorded. */
+    private @Nullable ByteArrayOutputStream changes;
 
-        @Override
-        public ReplicaProtocol decode(byte[] bytes) {
-            return json.decode(bytes);
-        }
-    };
-
-    @SuppressWarnings("ArrayRecordComponent") // Only written and read.
-    record Stored(
-            int format,
-            long group,
-            long index,
-            int version,
-            byte[] sessions,
-            List<TimerTable.Pending> timers,
-            long discardedIndex,
-            List<Published<Encoded>> events) {}
-
-    final Sessions<ReplicaProtocol> sessions;
-    final TimerTable timers;
-    final EventHistory events;
-
-    /** The identity of the group, or 0 before its first entry. */
-    long group;
-
-    /** The index of the last {@link Entry}. The log also has entries of Raft's own, which do not count here. */
-    long index;
-
-    int version = 1;
-
-    Ledger(long historyBytes) {
-        sessions = new Sessions<>(sessionSettings(Duration.ofHours(1).toNanos()), ANSWERS);
-        timers = new TimerTable(List.of());
-        events = new EventHistory(historyBytes, 0, List.of());
+    Ledger(Settings settings) {
+        this.settings = settings;
+        sessions = new Sessions<>(sessionSettings(DEFAULT_SESSION_TIMEOUT_NANOS), answers());
+        events = history(0);
     }
 
-    /** Reads the result of {@link #toBytes}. */
-    Ledger(byte[] bytes, long historyBytes) {
-        var stored = STORED.decode(bytes);
-        if (stored.format() != FORMAT) {
-            throw new IllegalArgumentException("the replica's metadata has format " + stored.format()
-                    + ", but this version of Gyre reads only format " + FORMAT + ": upgrade Gyre at this node");
-        }
-        sessions = Sessions.restore(stored.sessions(), ANSWERS);
-        timers = new TimerTable(stored.timers());
-        events = new EventHistory(historyBytes, stored.discardedIndex(), stored.events());
-        group = stored.group();
-        index = stored.index();
-        version = stored.version();
+    private StoredAnswers answers() {
+        return new StoredAnswers(counters, settings.json);
     }
 
-    static SessionSettings sessionSettings(long timeoutNanos) {
+    private EventHistory history(long discardedIndex) {
+        return new EventHistory(settings.historyBytes, settings.json.replies().isJson(), discardedIndex);
+    }
+
+    private static SessionSettings sessionSettings(long timeoutNanos) {
         return new SessionSettings(MAX_SESSIONS, ReplicaProtocol.WINDOW, MAX_ANSWER_BYTES, timeoutNanos);
     }
 
-    byte[] toBytes() {
-        return STORED.encode(new Stored(
-                FORMAT,
-                group,
-                index,
-                version,
-                sessions.toBytes(),
-                timers.toList(),
-                events.discardedIndex(),
-                events.toList()));
+    // ---- contents, which must be changed only through this class
+
+    Settings settings() {
+        return settings;
     }
 
-    Summary summary() {
-        return new Summary(
-                group,
-                index,
-                sessions.timeNanos(),
-                version,
-                sessions.settings().idleTimeoutNanos(),
-                timers.nextDeadlineNanos(),
-                events.lastIndex());
+    Sessions<Answer> sessions() {
+        return sessions;
+    }
+
+    TimerTable timers() {
+        return timers;
+    }
+
+    EventHistory events() {
+        return events;
+    }
+
+    long timeNanos() {
+        return sessions.timeNanos();
+    }
+
+    // ---- changes
+
+    /** Advances the time, and returns the sessions that expire. */
+    List<Long> advanceTo(long timeNanos) {
+        record('T', timeNanos, Ledger::writeLong);
+        return sessions.advanceTo(timeNanos);
+    }
+
+    /** Sets the session timeout, and returns the sessions that expire. */
+    List<Long> setSessionTimeout(long nanos) {
+        record('S', nanos, Ledger::writeLong);
+        return sessions.reconfigure(sessionSettings(nanos));
+    }
+
+    /** Opens a session, and returns whether there was room for it. */
+    boolean open(long session) {
+        record('O', session, Ledger::writeLong);
+        counters.lastSession = session;
+        return sessions.register(session).isEmpty();
+    }
+
+    boolean close(long session) {
+        record('X', session, Ledger::writeLong);
+        return sessions.close(session);
+    }
+
+    boolean keepAlive(long session) {
+        record('K', session, Ledger::writeLong);
+        return sessions.keepAlive(session);
+    }
+
+    /** Runs a command unless its session has the answer or refuses it; see {@link Sessions#applyWithReserve}. */
+    SessionOutcome<Answer> apply(SessionRequest request, Supplier<Answer> command) {
+        var outcome = sessions.applyWithReserve(request, command);
+        if (changes != null) {
+            record('C', outcome, (result, out) -> {
+                out.writeLong(request.session());
+                out.writeLong(request.sequence());
+                out.writeLong(request.acknowledged());
+                // A replay has the same outcome, and so needs the answer only if the command has run.
+                Answer.write(result instanceof SessionOutcome.Applied<Answer>(var answer) ? answer : new Answer.Expired(), out);
+            });
+        }
+        return outcome;
+    }
+
+    void schedule(TimerTable.Pending timer) {
+        record('+', timer, TimerTable.Pending::write);
+        timers.put(timer);
+    }
+
+    boolean cancel(String key) {
+        boolean wasPending = timers.cancel(key);
+        if (wasPending) {
+            record('-', key, Binary::writeText);
+        }
+        return wasPending;
+    }
+
+    void publish(Notice notice) {
+        record('E', notice, Notice::write);
+        events.add(notice);
+    }
+
+    /** Replaces the sessions with stored ones, and the events with none. */
+    void load(byte[] storedSessions, long discardedIndex) {
+        sessions = Sessions.restore(storedSessions, answers());
+        events = history(discardedIndex);
+    }
+
+    /**
+     * Begins a new history at an index: ends all sessions, discards the events, and replaces the timers. This cannot be
+     * recorded as a change.
+     */
+    void restart(long index, long timeNanos, List<TimerTable.Pending> pending) {
+        forgetChanges();
+        counters.index = index;
+        counters.restoredIndex = index;
+        sessions = new Sessions<>(sessions.settings(), answers());
+        sessions.advanceTo(timeNanos);
+        events = history(index);
+        timers = new TimerTable();
+        pending.forEach(timers::put);
+    }
+
+    // ---- the record of changes
+
+    /** Starts a new record of changes. */
+    void recordChanges() {
+        changes = new ByteArrayOutputStream();
+    }
+
+    /** Stops recording, because the ledger is stored whole. */
+    void forgetChanges() {
+        changes = null;
+    }
+
+    /** Returns the changes since {@link #recordChanges}, if they have all been recorded. */
+    Optional<byte[]> changes() {
+        record('N', counters, Counters::write);
+        return Optional.ofNullable(changes).map(ByteArrayOutputStream::toByteArray);
+    }
+
+    private static void writeLong(long value, DataOutput out) throws IOException {
+        out.writeLong(value);
+    }
+
+    private <T> void record(char tag, T value, Binary.Writer<T> writer) {
+        if (changes != null) {
+            changes.write(tag);
+            try {
+                writer.write(value, new DataOutputStream(changes));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** Repeats the result of {@link #changes}. */
+    void replay(ByteBuffer in) {
+        while (in.hasRemaining()) {
+            byte tag = in.get();
+            switch (tag) {
+                case 'T' -> advanceTo(in.getLong());
+                case 'S' -> setSessionTimeout(in.getLong());
+                case 'O' -> open(in.getLong());
+                case 'X' -> close(in.getLong());
+                case 'K' -> keepAlive(in.getLong());
+                case 'C' -> {
+                    var request = new SessionRequest(in.getLong(), in.getLong(), in.getLong());
+                    var answer = Answer.read(in);
+                    apply(request, () -> answer);
+                }
+                case '+' -> schedule(TimerTable.Pending.read(in));
+                case '-' -> cancel(Binary.readText(in));
+                case 'E' -> publish(Notice.read(in));
+                case 'N' -> counters.read(in);
+                default -> throw new IllegalArgumentException("a change of the ledger has the unknown tag " + tag);
+            }
+        }
     }
 }

@@ -1,20 +1,39 @@
 package dev.gyre.replica.state;
 
+import java.util.Optional;
+
 /**
  * What the node's thread needs to know about a state that another thread may be changing.
  *
+ * @param isBinary whether the group has had a {@linkplain Entry binary entry}
  * @param group the identity of the group, or 0 before its first entry
- * @param index the index of the last {@link Entry} that was applied
+ * @param logIndex the last entry that has been applied completely
+ * @param index the index of the last command
  * @param timeNanos the replicated time
  * @param version the active program version
- * @param nextDeadlineNanos the deadline of the next timer, or {@link Long#MAX_VALUE} if none is pending
- * @param lastEventIndex the index of the latest event, or 0
+ * @param nextDeadlineNanos the time at which the machine has to be called next, or {@link Long#MAX_VALUE}
+ * @param lastEventIndex the index of the latest event or restore, or 0
+ * @param evictions the number of sessions that this process has seen evicted
+ * @param failure the call on which the machine has halted, if it has
  */
 public record Summary(
+        boolean isBinary,
         long group,
+        long logIndex,
         long index,
         long timeNanos,
         int version,
+        long fencingToken,
         long sessionTimeoutNanos,
         long nextDeadlineNanos,
-        long lastEventIndex) {}
+        long lastEventIndex,
+        int sessions,
+        long evictions,
+        int timers,
+        long eventBytes,
+        Optional<Failure> failure) {
+    /** Returns whether the next session will evict another. */
+    public boolean areSessionsFull() {
+        return sessions >= Ledger.MAX_SESSIONS;
+    }
+}

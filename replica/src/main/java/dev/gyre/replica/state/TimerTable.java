@@ -1,6 +1,9 @@
 package dev.gyre.replica.state;
 
-import dev.gyre.replica.Encoded;
+import dev.gyre.replica.wire.Binary;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;
@@ -10,14 +13,25 @@ import java.util.TreeSet;
 
 /** The pending timers of a machine, by key and by deadline. */
 final class TimerTable {
-    record Pending(String key, long deadlineNanos, Encoded command) {}
+    @SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
+    record Pending(String key, long deadlineNanos, byte[] command) {
+        static void write(Pending timer, DataOutput out) throws IOException {
+            Binary.writeText(timer.key, out);
+            out.writeLong(timer.deadlineNanos);
+            Binary.writeBytes(timer.command, out);
+        }
+
+        static Pending read(ByteBuffer in) {
+            return new Pending(Binary.readText(in), in.getLong(), Binary.readBytes(in));
+        }
+    }
 
     private final SortedMap<String, Pending> byKey = new TreeMap<>();
     private final NavigableSet<Pending> byDeadline =
             new TreeSet<>(Comparator.comparingLong(Pending::deadlineNanos).thenComparing(Pending::key));
 
-    TimerTable(List<Pending> timers) {
-        timers.forEach(this::put);
+    int size() {
+        return byKey.size();
     }
 
     void put(Pending timer) {
@@ -36,11 +50,9 @@ final class TimerTable {
         return byDeadline.isEmpty() ? Long.MAX_VALUE : byDeadline.first().deadlineNanos();
     }
 
-    /** Removes and returns the timer with the earliest deadline. */
-    Pending removeFirst() {
-        var first = byDeadline.first();
-        cancel(first.key());
-        return first;
+    /** Returns the timer with the earliest deadline. */
+    Pending first() {
+        return byDeadline.first();
     }
 
     List<Pending> toList() {

@@ -2,6 +2,7 @@ package dev.gyre.replica.thread;
 
 import dev.gyre.replica.Lead;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,10 +16,11 @@ public final class LeaderThread {
     private final Lead.Task task;
     private final Thread thread;
 
-    /** The term in which the node leads, or 0. */
+    /** The fencing token with which the node leads, or 0. */
     private long term;
 
     private boolean isStopped;
+    private String endReason = "";
 
     public LeaderThread(String nodeId, Lead.Task task) {
         this.task = task;
@@ -29,16 +31,22 @@ public final class LeaderThread {
         thread.start();
     }
 
-    /** Reports the term in which the node now leads, if any. */
-    public synchronized void changed(OptionalLong leadingTerm) {
-        if (!isStopped && term != leadingTerm.orElse(0)) {
-            term = leadingTerm.orElse(0);
+    /**
+     * Reports the fencing token with which the node now leads, if any.
+     *
+     * @param reason why the previous leadership has ended, if there was one
+     */
+    public synchronized void changed(OptionalLong token, String reason) {
+        if (!isStopped && term != token.orElse(0)) {
+            endReason = term == 0 ? endReason : reason;
+            term = token.orElse(0);
             thread.interrupt();
         }
     }
 
     /** Ends the current task, and starts no other. */
-    public synchronized void stop() {
+    public synchronized void stop(String reason) {
+        endReason = term == 0 ? endReason : reason;
         isStopped = true;
         term = 0;
         thread.interrupt();
@@ -49,8 +57,8 @@ public final class LeaderThread {
         return thread.equals(Thread.currentThread()) || thread.join(timeout);
     }
 
-    private synchronized boolean isLeadingIn(long candidate) {
-        return term == candidate;
+    private synchronized Optional<String> endReasonOf(long candidate) {
+        return term == candidate ? Optional.empty() : Optional.of(endReason);
     }
 
     private void run() {
@@ -61,7 +69,7 @@ public final class LeaderThread {
 
     /** Returns the next term to serve, or 0 when the thread has been stopped. */
     private synchronized long awaitTermAfter(long served) {
-        while (!isStopped && term <= served) {
+        while (!isStopped && (term == 0 || term == served)) {
             try {
                 wait();
             } catch (InterruptedException changed) {
@@ -81,7 +89,7 @@ public final class LeaderThread {
                 }
                 task.run(lead);
                 return;
-            } catch (Exception | AssertionError | LinkageError failure) {
+            } catch (Exception | Error failure) {
                 if (lead.isActive()) {
                     log.error("the leader's task has failed, and restarts in a second", failure);
                 } else if (!(failure instanceof InterruptedException)) {
@@ -105,7 +113,12 @@ public final class LeaderThread {
 
         @Override
         public boolean isActive() {
-            return isLeadingIn(number);
+            return endReasonOf(number).isEmpty();
+        }
+
+        @Override
+        public Optional<String> endReason() {
+            return endReasonOf(number);
         }
     }
 }

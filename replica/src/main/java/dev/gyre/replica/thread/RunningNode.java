@@ -1,11 +1,13 @@
 package dev.gyre.replica.thread;
 
+import dev.gyre.core.Promise;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.net.NetNode;
 import dev.gyre.replica.ReplicaProtocol;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * The handle of a node that a host runs.
@@ -36,5 +38,26 @@ public record RunningNode(
                 },
                 ended,
                 Optional.empty());
+    }
+
+    /**
+     * Returns the handle of a part of this node, which ends with it at the latest.
+     *
+     * @param stopper stops the part, on the node's thread
+     */
+    public RunningNode part(Supplier<Promise<?>> stopper) {
+        var partEnded = new CompletableFuture<Void>();
+        var unused = ended.whenComplete((done, failure) -> {
+            if (failure == null) {
+                partEnded.complete(null);
+            } else {
+                partEnded.completeExceptionally(failure);
+            }
+        });
+        Runnable stopPart = () -> {
+            loop.execute(() -> stopper.get().whenDone(stopped -> partEnded.complete(null)));
+            partEnded.handle((done, failure) -> true).join();
+        };
+        return new RunningNode(loop, stopPart, partEnded, net);
     }
 }

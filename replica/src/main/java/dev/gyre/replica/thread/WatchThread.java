@@ -4,6 +4,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.replica.Published;
 import dev.gyre.replica.Watch;
 import dev.gyre.replica.client.ClientCore;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -21,6 +22,7 @@ public final class WatchThread<R> implements Watch {
     private final Consumer<? super Published<R>> listener;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile long index;
+    private volatile long answeredNanos = System.nanoTime();
     private volatile boolean isClosed;
 
     /** Cancels the current request. It is confined to the client's thread. */
@@ -76,6 +78,7 @@ public final class WatchThread<R> implements Watch {
     }
 
     private void deliver(ClientCore.Page<R> page) {
+        answeredNanos = System.nanoTime();
         var events = page.events();
         for (int i = 0; i < events.size(); i++) {
             var event = events.get(i);
@@ -100,6 +103,11 @@ public final class WatchThread<R> implements Watch {
     @Override
     public long index() {
         return index;
+    }
+
+    @Override
+    public Duration silence() {
+        return Duration.ofNanos(System.nanoTime() - answeredNanos);
     }
 
     @Override

@@ -1,0 +1,77 @@
+package dev.gyre.raft.adapter;
+
+import dev.gyre.core.Request;
+import dev.gyre.core.json.JsonRecords;
+import dev.gyre.raft.replicated.Command;
+import dev.gyre.raft.storage.EntryCodec;
+import java.nio.ByteBuffer;
+
+/** Encodes a command as a JSON array of two objects: the client, and the request in the same form as in a message. */
+public final class CommandCodec<M> implements EntryCodec<Command<M>> {
+    private static final String NOT_A_COMMAND =
+            "the entry is not a command: expected a JSON array of two objects, the client and its request";
+
+    private final JsonRecords<Request> clients = JsonRecords.of(Request.class);
+    private final JsonRecords<M> requests;
+
+    public CommandCodec(Class<M> messages) {
+        requests = JsonRecords.of(messages);
+    }
+
+    @Override
+    public int maxBytes() {
+        return DEFAULT_MAX_BYTES;
+    }
+
+    @Override
+    public boolean isJson() {
+        return true;
+    }
+
+    @Override
+    public byte[] encode(Command<M> command) {
+        var client = clients.encode(command.client());
+        var request = requests.encode(command.request());
+        return ByteBuffer.allocate(client.length + request.length + "[,]".length())
+                .put((byte) '[')
+                .put(client)
+                .put((byte) ',')
+                .put(request)
+                .put((byte) ']')
+                .array();
+    }
+
+    @Override
+    public Command<M> decode(byte[] bytes) {
+        // Both objects are decoded in place, without a tree or a copy, because a starting node decodes its whole log.
+        int client = 1;
+        int clientEnd = endOfObject(bytes, client);
+        int request = clientEnd + 1;
+        int requestEnd = bytes.length - 1;
+        if (request >= requestEnd || bytes[0] != '[' || bytes[clientEnd] != ',' || bytes[requestEnd] != ']') {
+            throw new IllegalArgumentException(NOT_A_COMMAND);
+        }
+        return new Command<>(
+                clients.decode(bytes, client, clientEnd - client),
+                requests.decode(bytes, request, requestEnd - request));
+    }
+
+    /** Returns the offset after the object that starts at {@code from}, without validating its content. */
+    private static int endOfObject(byte[] json, int from) {
+        boolean isInText = false;
+        int depth = 0;
+        for (int i = from; i < json.length; i++) {
+            switch (json[i]) {
+                case '"' -> isInText = !isInText;
+                case '\\' -> i++; // occurs only in strings; skip the escaped character
+                case '{' -> depth += isInText ? 0 : 1;
+                case '}' -> depth -= isInText ? 0 : 1;
+                default -> {}
+            }
+            if (depth == 0) {
+                return i + 1;
+            }
+        }
+        throw new IllegalArgumentException(NOT_A_COMMAND);
+    }
+}

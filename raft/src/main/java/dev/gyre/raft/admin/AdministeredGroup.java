@@ -1,0 +1,208 @@
+package dev.gyre.raft.admin;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Principal;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftService;
+import dev.gyre.raft.replicated.Admin;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The administration of one group at one node. */
+public final class AdministeredGroup {
+    private static final Logger log = LoggerFactory.getLogger(AdministeredGroup.class);
+
+    private final NodeContext<Admin, Runnable> node;
+    private final Peers peers;
+    private final RaftService<?> raft;
+    private final Supplier<List<String>> serviceProblems;
+    private final LeaderRequests leaderRequests;
+    private @Nullable StateAdmin state;
+
+    private LongFunction<Promise<?>> refusals = index -> {
+        throw new RpcError(ErrorCode.NOT_SUPPORTED, "only a Replica can refuse a command that is in its log");
+    };
+
+    /** @param name the name of the group, or the empty string for the main group */
+    AdministeredGroup(
+            NodeContext<Admin, Runnable> node,
+            String name,
+            RaftService<?> raft,
+            RaftOptions<?> options,
+            Supplier<List<String>> serviceProblems) {
+        this.node = node;
+        this.raft = raft;
+        this.serviceProblems = serviceProblems;
+        peers = new Peers(node, name);
+        leaderRequests = new LeaderRequests(
+                node, peers, raft, Duration.ofNanos(options.settings().timing().catchUpTimeoutNanos()));
+    }
+
+    /** Returns a context whose signals are actions, whatever those of the enclosing service are. */
+    public NodeContext<?, Runnable> node() {
+        return node;
+    }
+
+    public Peers peers() {
+        return peers;
+    }
+
+    /** Enables backups and restores. */
+    public void manageState(StateAdmin admin) {
+        state = admin;
+    }
+
+    /** Enables {@link GroupRequest.Refuse}, whose index is passed to {@code refuser}. */
+    public void refuseBy(LongFunction<Promise<?>> refuser) {
+        refusals = refuser;
+    }
+
+    /** Takes note of changes of the leader and the members, which may fulfil a request that was forwarded. */
+    public void onEvent(RaftEvent<?> event) {
+        if (event instanceof RaftEvent.LeaderChanged<?> changed) {
+            leaderRequests.leaderChanged(changed.leader());
+        } else if (event instanceof RaftEvent.MembershipChanged<?> changed && changed.isSettled()) {
+            leaderRequests.membershipSettled(changed.members());
+        }
+    }
+
+    /** Returns the problems of the group, and then those of the enclosing service. */
+    public List<String> problems() {
+        var problems = new ArrayList<>(raft.problems());
+        problems.addAll(serviceProblems.get());
+        return List.copyOf(problems);
+    }
+
+    StateAdmin state() {
+        requireRunning();
+        if (state == null) {
+            throw new RpcError(
+                    ErrorCode.NOT_SUPPORTED,
+                    "this service manages its own state, so it cannot be backed up or restored with these requests;"
+                            + " only a Replica or a ReplicatedNode can");
+        }
+        return state;
+    }
+
+    Promise<GroupRequest> refuse(GroupRequest.Refuse request) {
+        requireRunning();
+        return logged(request, refusals.apply(request.index()).map(done -> new GroupRequest.RefuseOk()));
+    }
+
+    private void requireRunning() {
+        if (!raft.isRunning()) {
+            var text = new ArrayList<>(raft.problems());
+            text.addFirst("this node is still reading its log");
+            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, String.join("; ", text));
+        }
+    }
+
+    /** Serves a request of the enclosing service, and reports even an immediate refusal through the promise. */
+    public Promise<Admin> serveOrFail(Admin request) {
+        try {
+            return serve(request, true);
+        } catch (RpcError refusal) {
+            return node.guarded(Promise.of(Outcome.of(refusal)));
+        }
+    }
+
+    /** Serves a request. An error that a callback of the returned promise throws answers the current message. */
+    public Promise<Admin> serve(Admin request, boolean mayForward) {
+        requireRunning();
+        if (request instanceof Admin.AddMember
+                || request instanceof Admin.RemoveMember
+                || request instanceof Admin.Transfer
+                || request instanceof Admin.RestoreCommit) {
+            return logged(request, dispatch(request, mayForward));
+        }
+        return dispatch(request, mayForward);
+    }
+
+    /** Records who made a change. Only completed changes are logged, so a client cannot fill the log with refusals. */
+    private <T> Promise<T> logged(Object request, Promise<T> reply) {
+        var client = node.principal().filter(principal -> !(principal instanceof Principal.Peer));
+        reply.whenDone(outcome -> {
+            if (client.isPresent() && outcome instanceof Outcome.Ok<T>(var done)) {
+                log.info(
+                        "{}: {} by {}: {}",
+                        node.nodeId(),
+                        request.getClass().getSimpleName(),
+                        client.get().name(),
+                        done);
+            }
+        });
+        return reply;
+    }
+
+    private Promise<Admin> dispatch(Admin request, boolean mayForward) {
+        return node.<Admin>guarded(
+ switch (request) {
+                    case Admin.Status() -> Promise.of(new Outcome.Ok<>(status()));
+                    case Admin.AddMember add -> leaderRequests.add(add, mayForward);
+                    case Admin.RemoveMember remove -> leaderRequests.remove(remove, mayForward);
+                    case Admin.Transfer transfer -> leaderRequests.transfer(transfer, mayForward);
+                    case Admin.Backup(long id, int offset) ->
+                        Promises.andThen(state().readBackup(id, offset), AdministeredGroup::backupOk);
+                    case Admin.RestoreBegin(int size, var sha256) ->
+                        state().beginUpload(size, sha256).map(AdministeredGroup::progress);
+                    case Admin.RestorePart(long id, int offset, var bytes) ->
+                        state().writeUpload(id, offset, bytes).map(AdministeredGroup::progress);
+                    case Admin.RestoreCommit(long id) -> state().restore(id).<Admin>map(Admin.RestoreOk::new);
+                    case Admin.RestoreCheck(long id, int size) ->
+                        state().checkUpload(id, size).<Admin>map(checked -> new Admin.RestoreCheckOk());
+                    default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
+                });
+    }
+
+    private static Promise<Admin> backupOk(GroupRequest.BackupPart part) {
+        if (part.size() > Integer.MAX_VALUE) {
+            throw new RpcError(
+                    ErrorCode.ABORT,
+                    "the backup has " + part.size() + " bytes, which is too large for this request: use raft-admin or"
+                            + " AdminClient of release 0.3.0 or later");
+        }
+        return Promises.ok(new Admin.BackupOk(part.backup(), (int) part.size(), part.bytes()));
+    }
+
+    private static Admin progress(GroupRequest.UploadProgress progress) {
+        int received = Math.clamp(progress.received(), 0, Integer.MAX_VALUE);
+        return new Admin.RestoreProgress(progress.restore(), received, progress.maxPartBytes());
+    }
+
+    private Admin status() {
+        var status = raft.status();
+        var core = status.core();
+        var addresses = raft.addresses();
+        var members = core.membership().all().stream()
+                .map(id -> new Admin.Member(id, core.membership().isVoter(id), Optional.ofNullable(addresses.get(id))))
+                .toList();
+        // Measuring can reveal or resolve a problem, so it comes first.
+        long stateBytes = state == null ? 0 : state.sizeBytes();
+        return new Admin.StatusOk(
+                core.id(),
+                core.leadership().role().toString().toLowerCase(Locale.ROOT),
+                core.leadership().term(),
+                core.leadership().leader(),
+                members,
+                core.last().index(),
+                core.commitIndex(),
+                status.appliedIndex(),
+                core.snapshot().last().index(),
+                stateBytes,
+                state == null ? Optional.empty() : state.quotaBytes(),
+                problems());
+    }
+}

@@ -1,0 +1,65 @@
+package dev.gyre.raft.admin;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.gyre.core.Requires;
+import dev.gyre.core.Role;
+import dev.gyre.core.loop.Envelope;
+import dev.gyre.raft.replicated.Admin;
+
+/**
+ * The administrative requests that {@link Admin} cannot express, because they name a group of the node or have sizes
+ * beyond 2 GiB. The empty name stands for the node's main group.
+ */
+@Requires(Role.MEMBER)
+public sealed interface GroupRequest extends Envelope {
+    /** Carries a request to a group, and requires the role of that request. The reply is a {@link ForGroupOk}. */
+    @Requires(Role.READ)
+    @JsonTypeName("raft_group")
+    record ForGroup(String group, Admin request) implements GroupRequest {}
+
+    /** Carries the reply of a group. */
+    @JsonTypeName("raft_group_ok")
+    record ForGroupOk(Admin reply) implements GroupRequest {}
+
+    /** Works like {@link Admin.Backup}. The reply is a {@link BackupPart}. */
+    @Requires(Role.ADMIN)
+    @JsonTypeName("raft_read_backup")
+    record ReadBackup(String group, long backup, long offset) implements GroupRequest {}
+
+    /** A part of a backup, like {@link Admin.BackupOk}. */
+    @JsonTypeName("raft_backup_part")
+    @SuppressWarnings("ArrayRecordComponent") // The array belongs to this message, and messages are not compared.
+    record BackupPart(long backup, long size, byte[] bytes) implements GroupRequest {}
+
+    /** Works like {@link Admin.RestoreBegin}. The reply is an {@link UploadProgress}. */
+    @Requires(Role.ADMIN)
+    @JsonTypeName("raft_begin_upload")
+    record BeginUpload(String group, long size, String sha256) implements GroupRequest {}
+
+    /** Works like {@link Admin.RestorePart}. The reply is an {@link UploadProgress}. */
+    @Requires(Role.ADMIN)
+    @JsonTypeName("raft_write_upload")
+    @SuppressWarnings("ArrayRecordComponent") // The array belongs to this message, and messages are not compared.
+    record WriteUpload(String group, long restore, long offset, byte[] bytes) implements GroupRequest {}
+
+    /** The progress of an upload, like {@link Admin.RestoreProgress}. */
+    @JsonTypeName("raft_upload_progress")
+    record UploadProgress(long restore, long received, int maxPartBytes) implements GroupRequest {}
+
+    /** Works like {@link Admin.RestoreCheck}. The reply is a {@link ForGroupOk}. */
+    @JsonTypeName("raft_check_upload")
+    record CheckUpload(String group, long restore, long size) implements GroupRequest {}
+
+    /**
+     * Refuses the command on which the state machine has halted. The reply is a {@link RefuseOk}.
+     *
+     * @param index the log entry that holds the command, so that a late copy of this request refuses no other
+     */
+    @Requires(Role.ADMIN)
+    @JsonTypeName("raft_refuse")
+    record Refuse(String group, long index) implements GroupRequest {}
+
+    /** Confirms that the decision to refuse a command is committed. */
+    @JsonTypeName("raft_refuse_ok")
+    record RefuseOk() implements GroupRequest {}
+}

@@ -1,0 +1,39 @@
+package dev.gyre.raft.admin;
+
+import dev.gyre.core.Network;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Promise;
+import dev.gyre.raft.replicated.Admin;
+import java.time.Duration;
+
+/** The way to the same group at other nodes. */
+public final class Peers {
+    private final Network<Admin> main;
+    private final Network<GroupRequest> named;
+    private final String group;
+
+    /** @param group the name of the group, or the empty string for the main group */
+    Peers(NodeContext<Admin, ?> node, String group) {
+        this.main = node.network();
+        this.named = node.networkFor(GroupRequest.class);
+        this.group = group;
+    }
+
+    /** Sends a request. That of the main group needs no envelope, which earlier releases could not read. */
+    Promise<Admin> call(String member, Admin request, Duration timeout) {
+        return group.isEmpty()
+                ? main.rpc(member, request, timeout)
+                : unwrap(named.rpc(member, new GroupRequest.ForGroup(group, request), timeout));
+    }
+
+    /** Asks a member whether it could restore an upload; see {@link StateAdmin#checkUpload}. */
+    public Promise<Admin> checkUpload(String member, long id, long size, Duration timeout) {
+        return size <= Integer.MAX_VALUE
+                ? call(member, new Admin.RestoreCheck(id, (int) size), timeout)
+                : unwrap(named.rpc(member, new GroupRequest.CheckUpload(group, id, size), timeout));
+    }
+
+    private static Promise<Admin> unwrap(Promise<GroupRequest> reply) {
+        return reply.map(envelope -> ((GroupRequest.ForGroupOk) envelope).reply());
+    }
+}

@@ -1,0 +1,58 @@
+package dev.gyre.raft.engine;
+
+import dev.gyre.core.InvariantViolation;
+import dev.gyre.core.RpcError;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The result of work that has run elsewhere: its value, or whatever it threw. */
+public final class Attempt<T extends @Nullable Object> {
+    private final Supplier<T> value;
+    private final @Nullable Throwable failure;
+
+    private Attempt(Supplier<T> value, @Nullable Throwable failure) {
+        this.value = value;
+        this.failure = failure;
+    }
+
+    /** Runs work. It catches errors too, except for the exhaustion of the heap, after which nothing is reliable. */
+    public static <T extends @Nullable Object> Attempt<T> of(Callable<T> work) {
+        try {
+            T result = work.call();
+            return new Attempt<>(() -> result, null);
+        } catch (OutOfMemoryError fatal) {
+            throw fatal;
+        } catch (Exception | Error failure) {
+            return new Attempt<>(() -> rethrow(failure), failure);
+        }
+    }
+
+    private static <T> T rethrow(Throwable failure) {
+        switch (failure) {
+            case RuntimeException unchecked -> throw unchecked;
+            case Error error -> throw error;
+            default -> throw new IllegalStateException(describe(failure), failure);
+        }
+    }
+
+    /** Returns a failure as the end of a sentence. The name of its class is left out where it explains nothing. */
+    public static String describe(Throwable failure) {
+        if (failure instanceof RpcError error) {
+            return error.text();
+        }
+        boolean isExplained = failure instanceof InvariantViolation || failure.getClass() == IOException.class;
+        return isExplained ? String.valueOf(failure.getMessage()) : failure.toString();
+    }
+
+    /** Returns the value, or throws what the work has thrown. */
+    public T get() {
+        return value.get();
+    }
+
+    public Optional<Throwable> failure() {
+        return Optional.ofNullable(failure);
+    }
+}

@@ -1,0 +1,259 @@
+package dev.gyre.raft.engine;
+
+import static dev.gyre.raft.admin.Promises.andThen;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.Timer;
+import dev.gyre.raft.RaftService;
+import dev.gyre.raft.admin.AdministeredGroup;
+import dev.gyre.raft.admin.GroupRequest;
+import dev.gyre.raft.admin.Peers;
+import dev.gyre.raft.admin.Promises;
+import dev.gyre.raft.core.RoleName;
+import dev.gyre.raft.replicated.Admin;
+import dev.gyre.raft.replicated.ReplicaFlags;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/**
+ * Replaces the state on all replicas with one that a client uploads.
+ *
+ * <p>Every step is a {@link Control} entry in the log, and the {@link Upload} that they build is included in snapshots.
+ * So all replicas hold the same upload at the same index, and a restore survives leader changes and restarts. The service
+ * keeps running on its old state until the commit entry, which swaps the state in one step.
+ *
+ * <p>Applying an entry depends on nothing but the log. Everything that can differ between nodes (their release, their
+ * quota, whether they can read the state) is checked before the entry is proposed:
+ *
+ * <ul>
+ *   <li>Before an upload begins, every member must confirm it. A member of an earlier release could not read the entries.
+ *   <li>Before the commit, every member that answers must have verified the digest and read the backup.
+ * </ul>
+ *
+ * <p>The id of an upload is the index of its first entry, which is never used again. A late copy of a commit therefore
+ * cannot restore the state a second time and erase later writes.
+ */
+final class Restores {
+    /** The replicated part of a restore, as a linearizable read has found it. */
+    record View(Optional<Upload> upload, Optional<Control.Result> lastRestore) {
+        Upload upload(long id) {
+            return upload.filter(current -> current.id() == id).orElseThrow(() -> StateHolder.notInProgress(id));
+        }
+    }
+
+    private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration VERIFY_TIMEOUT = Duration.ofSeconds(30);
+    private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
+
+    /** An entry of this size does not delay heartbeats for long. */
+    private static final int MAX_PART_BYTES = 512 << 10;
+
+    /** More than an entry takes beside the Base64 of its part. */
+    private static final int ENTRY_OVERHEAD_BYTES = 192;
+
+    /** A client sends one step at a time, so this leaves ample room for retries. */
+    private static final int MAX_PROPOSED = 64;
+
+    private final NodeContext<?, Runnable> node;
+    private final RaftService<?> raft;
+    private final Peers peers;
+    private final StateHolder holder;
+    private final StateQuota quota;
+    private final Supplier<Promise<View>> read;
+    private final Function<Control, Promise<Control.Result>> proposer;
+    private final int maxPartBytes;
+    private final Timer expiry;
+    private int proposed;
+
+    /** The latest verification, which the members that ask for it share, and the id of its upload. */
+    private Promise<Long> verification = Promises.ok(0L);
+
+    private long verifiedId;
+
+    Restores(
+            AdministeredGroup admin,
+            RaftService<?> raft,
+            StateHolder holder,
+            StateQuota quota,
+            Supplier<Promise<View>> read,
+            Function<Control, Promise<Control.Result>> proposer) {
+        this.node = admin.node();
+        this.peers = admin.peers();
+        this.raft = raft;
+        this.holder = holder;
+        this.quota = quota;
+        this.read = read;
+        this.proposer = proposer;
+        maxPartBytes =
+                Math.clamp((raft.internals().maxEntryBytes() - ENTRY_OVERHEAD_BYTES) / 4 * 3L, 1, MAX_PART_BYTES);
+        expiry = node.timers().every(IDLE_TIMEOUT, this::abandon);
+        uploadChanged();
+    }
+
+    Promise<GroupRequest.UploadProgress> begin(long size, String sha256) {
+        if (size <= 0 || !SHA_256.matcher(sha256).matches()) {
+            throw new RpcError(
+                    ErrorCode.MALFORMED_REQUEST,
+                    "a restore needs a positive size, and a sha256 of 64 lower-case hexadecimal digits");
+        }
+        return andThen(checkEverywhere(0, size), checked -> propose(new Control.Begin(size, sha256)))
+                .map(this::progress);
+    }
+
+    Promise<GroupRequest.UploadProgress> append(long id, long offset, byte[] bytes) {
+        if (bytes.length > maxPartBytes) {
+            throw new RpcError(
+                    ErrorCode.MALFORMED_REQUEST,
+                    "a part may have at most " + maxPartBytes + " bytes, but has " + bytes.length);
+        }
+        // Without an upload, the members have not confirmed that they can read the entry.
+        return andThen(read.get(), view -> propose(new Control.Part(view.upload(id).id(), offset, bytes)))
+                .map(this::progress);
+    }
+
+    private GroupRequest.UploadProgress progress(Control.Result result) {
+        return new GroupRequest.UploadProgress(result.restore(), result.received(), maxPartBytes);
+    }
+
+    Promise<Long> commit(long id) {
+        return andThen(read.get(), view -> {
+                    var done = view.lastRestore().filter(last -> last.restore() == id);
+                    return done.isPresent()
+                            ? Promises.ok(done.get())
+                            : andThen(
+                                    checkEverywhere(id, view.upload(id).size()),
+                                    checked -> propose(new Control.Commit(id)));
+                })
+                .map(Control.Result::index);
+    }
+
+    /** Checks whether this node could apply a restore. */
+    Promise<Boolean> check(long id, long size) {
+        requireRoom(size);
+        if (id == 0) {
+            return Promises.ok(true);
+        }
+        return andThen(andThen(read.get(), view -> verify(view.upload(id))), sizeBytes -> {
+            requireRoom(sizeBytes);
+            return Promises.ok(true);
+        });
+    }
+
+    private void requireRoom(long sizeBytes) {
+        boolean isOnHeap = holder.folder().isEmpty();
+        if (!quota.allowsRestoring(sizeBytes) || (isOnHeap && sizeBytes > node.memoryBytes() / 2)) {
+            throw refusal("the backup needs at least " + sizeBytes + " bytes, which is too much for the state quota or"
+                    + " the heap of " + node.nodeId() + ": restart it with a larger " + ReplicaFlags.STATE_QUOTA
+                    + " and heap");
+        }
+    }
+
+    /** Returns a promise of the size of the state in an upload. */
+    private Promise<Long> verify(Upload complete) {
+        if (complete.received() < complete.size()) {
+            throw refusal("only " + complete.received() + " of " + complete.size() + " bytes have been uploaded");
+        }
+        if (verification.isDone() || verifiedId != complete.id()) {
+            var result = new Promise<Long>();
+            verification = result;
+            verifiedId = complete.id();
+            Background.run(
+                    node,
+                    () -> complete.verify(holder.state()).sizeBytes(),
+                    size -> result.complete(size.failure()
+                            .map(failure -> Outcome.<Long>of(unreadable(failure)))
+                            .orElseGet(() -> new Outcome.Ok<>(size.get()))));
+        }
+        return node.guarded(verification);
+    }
+
+    private RpcError unreadable(Throwable failure) {
+        return refusal(node.nodeId() + " cannot read the backup, which is damaged or belongs to another service: "
+                + (failure instanceof IllegalArgumentException ? failure.getMessage() : Attempt.describe(failure)));
+    }
+
+    /** Runs a check here, and then at all other members. */
+    private Promise<Boolean> checkEverywhere(long id, long size) {
+        boolean isProbe = id == 0;
+        // The read makes sure that this node knows the current members.
+        return andThen(andThen(read.get(), view -> check(id, size)), own -> {
+            var others = raft.status().core().membership().all().stream()
+                    .filter(member -> !member.equals(node.nodeId()))
+                    .toList();
+            var replies = others.stream()
+                    .map(member -> peers.checkUpload(member, id, size, isProbe ? PROBE_TIMEOUT : VERIFY_TIMEOUT))
+                    .toList();
+            return andThen(Promise.all(replies), outcomes -> {
+                for (int i = 0; i < others.size(); i++) {
+                    requireConsent(others.get(i), outcomes.get(i), isProbe);
+                }
+                return Promises.ok(true);
+            });
+        });
+    }
+
+    private static void requireConsent(String member, Outcome<Admin> reply, boolean isProbe) {
+        if (reply instanceof Outcome.Failed<Admin>(var error) && error.code().equals(ErrorCode.NOT_SUPPORTED)) {
+            throw refusal(member + " runs a release that cannot restore: upgrade all members first");
+        }
+        if (reply instanceof Outcome.Failed<Admin>(var error) && error.code().equals(ErrorCode.PRECONDITION_FAILED)) {
+            throw error;
+        }
+        if (isProbe && !(reply instanceof Outcome.Ok)) {
+            throw new RpcError(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    "a restore needs every member, but " + member + " does not answer: start it, or remove it");
+        }
+    }
+
+    private Promise<Control.Result> propose(Control control) {
+        if (proposed == MAX_PROPOSED) {
+            return Promises.unavailable(MAX_PROPOSED + " steps of a restore are waiting");
+        }
+        proposed++;
+        var result = proposer.apply(control);
+        result.whenDone(outcome -> proposed--);
+        return node.guarded(result);
+    }
+
+    private static RpcError refusal(String text) {
+        return new RpcError(ErrorCode.PRECONDITION_FAILED, text);
+    }
+
+    /** Takes note that a step has been applied, or that the state has been replaced. */
+    void uploadChanged() {
+        if (holder.upload().isPresent()) {
+            expiry.reset();
+        } else {
+            expiry.cancel();
+        }
+    }
+
+    private void abandon() {
+        var idle = holder.upload();
+        if (idle.isEmpty() || !raft.isRunning()) {
+            uploadChanged();
+        } else if (raft.status().core().leadership().role() == RoleName.LEADER) {
+            // If this fails, the timer tries again.
+            var unused = propose(new Control.Abandon(idle.get().id(), idle.get().received()));
+        }
+    }
+
+    void stop() {
+        expiry.cancel();
+    }
+
+    Optional<String> problem() {
+        return holder.upload()
+                .map(upload -> "a restore is in progress (" + upload.received() + " of " + upload.size()
+                        + " bytes uploaded). It will replace the state, including the writes that are made until then");
+    }
+}

@@ -1,0 +1,232 @@
+package dev.gyre.raft.engine;
+
+import dev.gyre.core.InvariantViolation;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.Timer;
+import dev.gyre.raft.admin.Promises;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the tasks that use the replicated state, one at a time and in order, and reports their results on the node's
+ * thread.
+ *
+ * <p>A short task on a state in memory runs on the node's thread, directly unless others are waiting. Slow tasks, and
+ * all tasks on a state on disk, run in batches on a background thread, while the node continues to send heartbeats, vote
+ * and replicate. Raft's delivery is held meanwhile, so the backlog stays in Raft, whose admission control bounds it.
+ */
+final class StateExecutor {
+    /** A task that has run for this long counts as stuck. Commits and snapshots of a healthy state take far less. */
+    static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    /** The number of reads that may wait for the state, which is as many as a node has open proposals. */
+    private static final int MAX_WAITING = 1 << 16;
+
+    /** The node for which the current thread is running a task, if there is one. */
+    private static final ThreadLocal<@Nullable NodeContext<?, ?>> SERVED = new ThreadLocal<>();
+
+    /** @param activity completes the sentence "the replica cannot …" */
+    private record Task<T>(
+            Supplier<String> activity,
+            Callable<T> work,
+            Consumer<Attempt<T>> then,
+            boolean isSlow,
+            boolean holdsDelivery) {}
+
+    private final NodeContext<?, Runnable> node;
+    private final Consumer<Promise<?>> holdDelivery;
+    private final boolean mayBlock;
+    private final Runnable onStall;
+    private final ArrayDeque<Task<?>> queue = new ArrayDeque<>();
+
+    /** Excludes the threads that use the state outside a task: Raft's reader of snapshots, and one that closes it. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private boolean isBusy;
+    private int holdingTasks;
+    private Promise<Boolean> hold = new Promise<>();
+
+    private volatile @Nullable Task<?> running;
+    private @Nullable Task<?> observed;
+    private Duration observedFor = Duration.ZERO;
+    private final Timer check;
+
+    /**
+     * @param mayBlock whether every task has to run in the background
+     * @param onStall runs when {@link #stall} begins or ends, and after each further {@link #STALL_TIMEOUT}
+     */
+    StateExecutor(NodeContext<?, Runnable> node, Consumer<Promise<?>> holdDelivery, boolean mayBlock, Runnable onStall) {
+        this.node = node;
+        this.holdDelivery = holdDelivery;
+        this.mayBlock = mayBlock;
+        this.onStall = onStall;
+        check = node.timers().every(CHECK_INTERVAL, this::checkProgress);
+        check.cancel();
+    }
+
+    /** Runs work that changes or stores the state. If it fails, the node stops. */
+    <T> void update(Supplier<String> activity, boolean isSlow, Callable<T> work, Consumer<T> then) {
+        Consumer<Attempt<T>> completion = result -> {
+            var failure = result.failure();
+            if (failure.isPresent()) {
+                throw new InvariantViolation(
+                        "the replica cannot " + activity.get() + ": " + Attempt.describe(failure.get()), failure.get());
+            }
+            then.accept(result.get());
+        };
+        submit(new Task<>(activity, work, completion, isSlow || mayBlock, true), false);
+    }
+
+    /** Runs work that visits the whole state, and so is too slow for the node's thread. */
+    <T> void scan(String activity, Callable<T> work, Consumer<Attempt<T>> then) {
+        submit(new Task<>(() -> activity, work, then, true, true), false);
+    }
+
+    /** Runs a scan before all waiting tasks. Called with the result of a short task, it sees the same state. */
+    <T> void scanNext(String activity, Callable<T> work, Consumer<Attempt<T>> then) {
+        submit(new Task<>(() -> activity, work, then, true, true), true);
+    }
+
+    /** Runs work that reads a part of the state. The promise fails only if too many reads are waiting. */
+    <T> Promise<Attempt<T>> read(Callable<T> work) {
+        if (queue.size() >= MAX_WAITING) {
+            return Promises.unavailable(MAX_WAITING + " reads are waiting for the state machine");
+        }
+        var promise = new Promise<Attempt<T>>();
+        submit(
+                new Task<>(() -> "serve a read", work, result -> promise.complete(new Outcome.Ok<>(result)), mayBlock, false),
+                false);
+        return promise;
+    }
+
+    /** Returns whether a read would run directly. */
+    boolean isImmediate() {
+        return !mayBlock && !isBusy;
+    }
+
+    static boolean isInsideTask(NodeContext<?, ?> node) {
+        return node.equals(SERVED.get());
+    }
+
+    ReentrantLock lock() {
+        return lock;
+    }
+
+    /** Returns a description of the task that is stuck, if one is. */
+    Optional<String> stall() {
+        return observed == null || observedFor.compareTo(STALL_TIMEOUT) < 0
+                ? Optional.empty()
+                : Optional.of("the state machine has been trying to " + observed.activity.get() + " for "
+                        + observedFor.toSeconds() + " s, so " + node.nodeId() + " applies nothing and avoids leading."
+                        + " Take a thread dump, and check the machine's disk and locks");
+    }
+
+    private void submit(Task<?> task, boolean isNext) {
+        if (!task.isSlow && !isBusy) {
+            run(task).run();
+            return;
+        }
+        if (isNext) {
+            queue.addFirst(task);
+        } else {
+            queue.addLast(task);
+        }
+        if (task.holdsDelivery && holdingTasks++ == 0) {
+            hold = new Promise<>();
+            holdDelivery.accept(hold);
+        }
+        if (!isBusy) {
+            isBusy = true;
+            // The signal arrives after the entries that Raft has already delivered, which therefore join this batch.
+            node.vitalSignals().send(this::proceed);
+        }
+    }
+
+    /** Runs a task, and returns what remains to be done on the node's thread. */
+    private <T> Runnable run(Task<T> task) {
+        var outer = SERVED.get();
+        lock.lock();
+        try {
+            SERVED.set(node);
+            var result = Attempt.of(task.work);
+            return () -> task.then.accept(result);
+        } finally {
+            SERVED.set(outer);
+            lock.unlock();
+        }
+    }
+
+    private void proceed() {
+        while (!queue.isEmpty() && !queue.getFirst().isSlow) {
+            var task = queue.removeFirst();
+            run(task).run();
+            finished(task);
+        }
+        if (queue.isEmpty()) {
+            isBusy = false;
+            return;
+        }
+        var batch = new ArrayList<Task<?>>();
+        while (!queue.isEmpty() && queue.getFirst().isSlow) {
+            batch.add(queue.removeFirst());
+        }
+        check.reset();
+        Background.run(node, () -> runAll(batch), completions -> {
+            check.cancel();
+            observe(null);
+            completions.get().forEach(Runnable::run);
+            batch.forEach(this::finished);
+            proceed();
+        });
+    }
+
+    private List<Runnable> runAll(List<Task<?>> batch) {
+        var completions = new ArrayList<Runnable>(batch.size());
+        for (var task : batch) {
+            running = task;
+            completions.add(run(task));
+        }
+        running = null;
+        return completions;
+    }
+
+    private void finished(Task<?> task) {
+        if (task.holdsDelivery && --holdingTasks == 0) {
+            hold.complete(new Outcome.Ok<>(true));
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Progress means that another task is running.
+    private void checkProgress() {
+        var current = running;
+        if (current == null || current != observed) {
+            observe(current);
+            return;
+        }
+        observedFor = observedFor.plus(CHECK_INTERVAL);
+        if (observedFor.toSeconds() % STALL_TIMEOUT.toSeconds() == 0) {
+            onStall.run();
+        }
+    }
+
+    private void observe(@Nullable Task<?> task) {
+        boolean wasStalled = stall().isPresent();
+        observed = task;
+        observedFor = Duration.ZERO;
+        if (wasStalled) {
+            onStall.run();
+        }
+    }
+}

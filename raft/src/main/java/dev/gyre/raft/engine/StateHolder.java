@@ -1,0 +1,274 @@
+package dev.gyre.raft.engine;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link State} with what the engine replicates beside it: its position in the log, and the upload in progress. Its
+ * methods are the tasks of the {@link StateExecutor}, unless they say otherwise.
+ */
+final class StateHolder {
+    /**
+     * A state that has been captured.
+     *
+     * @param logIndex the last entry that it includes
+     * @param mark the point for which encoding it reveals the size
+     */
+    record Captured(long logIndex, State.Capture capture, StateQuota.Mark mark) {}
+
+    /** The content of a snapshot of a state in memory. */
+    record Contents(Optional<Upload> upload, State.Replacement state) {}
+
+    private final State state;
+    private final StateQuota quota;
+    private final Optional<Path> folder;
+
+    /** The index up to which the state includes the log, counting Raft's own entries. */
+    private long logIndex;
+
+    private long committedIndex;
+    private volatile @Nullable Upload upload;
+
+    /** The upload that the last commit refers to, whose file must stay until the next. */
+    private String committedUpload = "";
+
+    /** The last restore that this process has applied. It only serves to answer a repeated request. */
+    private Optional<Control.Result> lastRestore = Optional.empty();
+
+    /** Whether the state has been reset, and the entries that arrive are not yet the repeated ones. */
+    private boolean isRewinding;
+
+    StateHolder(State state, StateQuota quota) {
+        this.state = state;
+        this.quota = quota;
+        folder = state instanceof State.OnDisk disk ? disk.folder() : Optional.empty();
+    }
+
+    State state() {
+        return state;
+    }
+
+    Optional<Path> folder() {
+        return folder;
+    }
+
+    /** Returns the upload in progress. Any thread may call this. */
+    Optional<Upload> upload() {
+        return Optional.ofNullable(upload);
+    }
+
+    Optional<Control.Result> lastRestore() {
+        return lastRestore;
+    }
+
+    long logIndex() {
+        return logIndex;
+    }
+
+    /** Returns why the state must be neither read nor stored for now, if that is so. */
+    Optional<String> obstacle() {
+        return isRewinding ? Optional.of("the state machine is being rolled back") : state.obstacle();
+    }
+
+    /** Throws an error after which the request may be repeated, if there is an {@link #obstacle}. */
+    void requireAvailable() {
+        var obstacle = obstacle();
+        if (obstacle.isPresent()) {
+            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, obstacle.get());
+        }
+    }
+
+    // ---- entries
+
+    /** Moves to an entry, and returns false if it has to be skipped. */
+    boolean advanceTo(long index) {
+        if (index <= logIndex || obstacle().isPresent()) {
+            return false;
+        }
+        logIndex = index;
+        return true;
+    }
+
+    static <T> Outcome<T> skipped() {
+        return Outcome.of(new RpcError(ErrorCode.TIMEOUT, "the entry is committed, but its result is not known here"));
+    }
+
+    /** Applies a step of a restore, in the same way at every replica. */
+    Outcome<Control.Result> apply(long index, Control control) throws Exception {
+        if (control instanceof Control.Commit) {
+            commit(index - 1); // a crash in the middle of the restore must find this entry to be the next
+        }
+        if (!advanceTo(index)) {
+            return skipped();
+        }
+        var current = upload;
+        if (control instanceof Control.Begin(long size, var sha256)) {
+            current = current != null && current.isOf(size, sha256) ? current : Upload.begin(index, size, sha256, folder);
+            upload = current;
+        } else if (current == null || current.id() != control.restore()) {
+            return Outcome.of(notInProgress(control.restore()));
+        }
+        switch (control) {
+            case Control.Begin begun -> {}
+            case Control.Part part -> current.append(part.offset(), part.bytes());
+            case Control.Commit commit -> restore(current, index);
+            case Control.Abandon idle -> upload = current.received() == idle.received() ? null : current;
+        }
+        return new Outcome.Ok<>(new Control.Result(current.id(), current.received(), index));
+    }
+
+    static RpcError notInProgress(long id) {
+        return new RpcError(
+                ErrorCode.PRECONDITION_FAILED,
+                "restore " + id + " is not in progress: it has expired, has been replaced by another, or has"
+                        + " already been applied");
+    }
+
+    /** If the backup cannot be read here although it was verified elsewhere, this throws and so stops the node. */
+    private void restore(Upload complete, long index) throws Exception {
+        install(complete.verify(state));
+        upload = null;
+        lastRestore = Optional.of(new Control.Result(complete.id(), complete.size(), index));
+        commit(index);
+    }
+
+    private void install(State.Replacement replacement) throws Exception {
+        replacement.install();
+        quota.measured(replacement.sizeBytes());
+    }
+
+    // ---- storage
+
+    /** Continues from the last commit of a state on disk, and returns its log index, which is 0 if there is none. */
+    long recover() throws IOException {
+        logIndex = 0;
+        upload = null;
+        if (state instanceof State.OnDisk disk) {
+            var commit = disk.recover();
+            if (commit.isPresent()) {
+                logIndex = commit.get().logIndex();
+                upload = Upload.attached(commit.get().attachment(), folder).orElse(null);
+            }
+            committed();
+            Folders.deleteAll(folder, Upload.FILE_PREFIX, committedUpload);
+        }
+        return logIndex;
+    }
+
+    private void committed() {
+        committedIndex = logIndex;
+        committedUpload = upload().map(current -> Upload.FILE_PREFIX + current.id()).orElse("");
+        quota.measure();
+    }
+
+    /**
+     * Commits a state on disk, and returns whether the state is durable up to the given index.
+     *
+     * @param deliveredIndex an index up to which all entries have been applied
+     */
+    boolean commit(long deliveredIndex) throws IOException {
+        if (obstacle().isPresent()) {
+            return false;
+        }
+        logIndex = Math.max(logIndex, deliveredIndex);
+        if (logIndex > committedIndex && state instanceof State.OnDisk disk) {
+            var current = upload;
+            boolean hadUpload = !committedUpload.isEmpty();
+            disk.commit(new State.OnDisk.Commit(logIndex, current == null ? new byte[0] : current.attachment()));
+            committed();
+            if (hadUpload) {
+                Folders.deleteAll(folder, Upload.FILE_PREFIX, committedUpload);
+            }
+        }
+        return true;
+    }
+
+    /** Captures the state for a backup. */
+    Captured backup(long deliveredIndex) throws IOException {
+        requireAvailable();
+        commit(deliveredIndex);
+        return new Captured(logIndex, state.backup(), quota.mark());
+    }
+
+    /** Captures the state and the upload for a snapshot. */
+    Captured snapshot(long deliveredIndex) throws IOException {
+        requireAvailable();
+        commit(deliveredIndex);
+        var capture = state.snapshot(logIndex);
+        var current = upload;
+        if (current == null) {
+            return new Captured(logIndex, capture, quota.mark());
+        }
+        var prefix = current.image();
+        var both = new State.Capture(
+                capture.isCopy(), () -> new Concatenation(prefix, capture.encoding().call()));
+        return new Captured(logIndex, both, quota.mark());
+    }
+
+    private record Concatenation(State.Image upload, State.Image state) implements State.Image {
+        @Override
+        public void write(OutputStream out) throws IOException {
+            upload.write(out);
+            state.write(out);
+        }
+
+        @Override
+        public OptionalLong sizeBytes() {
+            return state.sizeBytes();
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (upload) {
+                state.close();
+            }
+        }
+    }
+
+    /** Reads a snapshot of a state in memory. Any thread may call this. */
+    static Contents read(State.InMemory state, InputStream snapshot) throws IOException {
+        var in = new BufferedInputStream(snapshot);
+        return new Contents(Upload.in(in, Optional.empty()), state.readSnapshot(in));
+    }
+
+    /** Replaces a state in memory with a snapshot. */
+    void restore(Contents snapshot, long index) throws Exception {
+        install(snapshot.state());
+        upload = snapshot.upload().orElse(null);
+        logIndex = index;
+    }
+
+    /** Replaces a state on disk with a snapshot, and commits it. */
+    void restore(State.OnDisk disk, InputStream snapshot) throws IOException {
+        var in = new BufferedInputStream(snapshot);
+        upload = Upload.in(in, folder).orElse(null);
+        logIndex = disk.restore(in);
+        committedIndex = 0;
+        boolean wasRewinding = isRewinding;
+        isRewinding = false;
+        commit(logIndex);
+        isRewinding = wasRewinding;
+    }
+
+    /** Resets the state, skips all entries until {@link #resume}, and returns the last entry that the state includes. */
+    long rewind() throws IOException {
+        isRewinding = true;
+        state.reset();
+        long index = recover();
+        quota.measure();
+        return index;
+    }
+
+    void resume() {
+        isRewinding = false;
+    }
+}

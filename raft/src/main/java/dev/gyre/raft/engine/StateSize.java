@@ -1,0 +1,61 @@
+package dev.gyre.raft.engine;
+
+import java.io.OutputStream;
+
+/**
+ * Estimates the heap that a state needs from its JSON, which is written to this stream. The length alone would not do: a
+ * map of short strings takes ten times its JSON.
+ */
+public final class StateSize extends OutputStream {
+    /** A {@code String} and the header of its array. */
+    private static final int STRING_BYTES = 48;
+
+    /** A reference in a collection, and a small object behind it. */
+    private static final int ELEMENT_BYTES = 16;
+
+    private long bytes;
+    private boolean isInString;
+    private boolean isEscaped;
+
+    /** Returns the estimate for a state that is already encoded. */
+    public static long of(byte[] json) {
+        var size = new StateSize();
+        size.write(json, 0, json.length);
+        return size.bytes();
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    @Override
+    public void write(byte[] json, int from, int length) {
+        int to = from + length;
+        int at = from;
+        while (at < to) {
+            int text = at;
+            while (isInString && !isEscaped && at < to && json[at] != '"' && json[at] != '\\') {
+                at++;
+            }
+            bytes += at - text;
+            if (at < to) {
+                write(json[at++]);
+            }
+        }
+    }
+
+    @Override
+    public void write(int next) {
+        bytes++;
+        if (isEscaped) {
+            isEscaped = false;
+        } else if (next == '\\') {
+            isEscaped = true;
+        } else if (next == '"') {
+            isInString = !isInString;
+            bytes += STRING_BYTES / 2;
+        } else if (!isInString && (next == ',' || next == '{' || next == '[')) {
+            bytes += ELEMENT_BYTES;
+        }
+    }
+}

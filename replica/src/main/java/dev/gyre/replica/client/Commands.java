@@ -1,0 +1,173 @@
+package dev.gyre.replica.client;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.raft.admin.Promises;
+import dev.gyre.replica.wire.Wire;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The commands of one client. It opens a {@link Session} when it first needs one, and again when that has ended. One
+ * timer serves the timeouts of all commands.
+ */
+final class Commands {
+    /** The number of commands that may wait for the window, so that a cluster that is down cannot fill the heap. */
+    private static final int MAX_WAITING = 1 << 16;
+
+    /** Commands whose deadlines are this close share one pass over the queue. */
+    private static final long TIMEOUT_PRECISION_NANOS = Duration.ofMillis(10).toNanos();
+
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
+
+    private final Transport transport;
+    private final String group;
+    private final ArrayDeque<Submission> waiting = new ArrayDeque<>();
+    private final List<LongConsumer> endListeners = new ArrayList<>();
+    private @Nullable Session session;
+    private @Nullable Exchange opening;
+    private boolean isSendScheduled;
+    private boolean isClosed;
+
+    /** The time of the submissions that wait for {@link #send}, which share one reading of the clock. */
+    private long submittedNanos;
+
+    private @Nullable Runnable cancelTimer;
+    private long timerNanos;
+
+    Commands(Transport transport, String group) {
+        this.transport = transport;
+        this.group = group;
+    }
+
+    /** Registers a listener for the ids of the sessions that end before the client closes them. */
+    void onSessionEnd(LongConsumer listener) {
+        endListeners.add(listener);
+    }
+
+    void submit(Submission submission) {
+        if (waiting.size() >= MAX_WAITING || isClosed) {
+            var reason = isClosed ? "the client has been closed" : MAX_WAITING + " commands of this client are already waiting";
+            submission.complete(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, reason)));
+            return;
+        }
+        if (!isSendScheduled) {
+            isSendScheduled = true;
+            submittedNanos = transport.nowNanos();
+            transport.soon(() -> {
+                isSendScheduled = false;
+                send();
+            });
+        }
+        var timeout = submission.timeout.compareTo(MAX_TIMEOUT) < 0 ? submission.timeout : MAX_TIMEOUT;
+        submission.deadlineNanos = submittedNanos + timeout.toNanos();
+        waiting.add(submission);
+        watchDeadline(submission.deadlineNanos);
+    }
+
+    private void send() {
+        if (session != null) {
+            session.send();
+        } else if (opening == null && !waiting.isEmpty()) {
+            open();
+        }
+    }
+
+    private void open() {
+        var exchange = new Exchange(transport, new Wire.Open(group), Exchange.ATTEMPT_TIMEOUT);
+        opening = exchange;
+        exchange.start().whenDone(outcome -> {
+            opening = null;
+            switch (outcome) {
+                case Outcome.Ok<Wire>(var reply) -> {
+                    var opened = (Wire.Opened) reply;
+                    session = new Session(transport, group, opened, waiting, unapplied -> ended(opened, unapplied));
+                    send();
+                }
+                case Outcome.Failed<Wire>(var error) -> failWaiting(error);
+                case Outcome.Unknown<Wire>(var error) -> failWaiting(error);
+            }
+        });
+    }
+
+    private void failWaiting(RpcError error) {
+        var refused = List.copyOf(waiting);
+        waiting.clear();
+        refused.forEach(submission -> submission.complete(Outcome.of(error)));
+    }
+
+    private void ended(Wire.Opened opened, List<Submission> unapplied) {
+        session = null;
+        unapplied.reversed().forEach(waiting::addFirst);
+        if (isClosed) {
+            failWaiting(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "the client has been closed"));
+        } else {
+            endListeners.forEach(listener -> listener.accept(opened.session()));
+            send();
+        }
+    }
+
+    // ---- timeouts
+
+    private void watchDeadline(long deadlineNanos) {
+        if (cancelTimer == null || deadlineNanos - timerNanos < -TIMEOUT_PRECISION_NANOS) {
+            if (cancelTimer != null) {
+                cancelTimer.run();
+            }
+            timerNanos = deadlineNanos;
+            cancelTimer = transport.after(Duration.ofNanos(Math.max(0, deadlineNanos - transport.nowNanos())), this::expire);
+        }
+    }
+
+    private void expire() {
+        cancelTimer = null;
+        long now = transport.nowNanos();
+        var sent = session == null ? List.<Submission>of() : session.open();
+        var unsent = waiting.stream().filter(submission -> submission.deadlineNanos - now <= 0).toList();
+        waiting.removeIf(submission -> submission.deadlineNanos - now <= 0);
+        Stream.concat(sent.stream(), waiting.stream())
+                .mapToLong(submission -> submission.deadlineNanos - now)
+                .filter(left -> left > 0)
+                .min()
+                .ifPresent(left -> watchDeadline(now + Math.max(left, TIMEOUT_PRECISION_NANOS)));
+
+        var lastError = session != null ? session.lastError() : opening != null ? opening.lastError() : "";
+        if (opening != null && waiting.isEmpty()) {
+            opening.abandon(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, lastError));
+        }
+        for (var submission : sent) {
+            if (submission.deadlineNanos - now <= 0) {
+                // Even a refused attempt leaves doubt, because the network may have delivered another copy of it.
+                submission.complete(Outcome.of(new RpcError(
+                        ErrorCode.TIMEOUT,
+                        "the command may or may not have been applied within " + submission.timeout + ": " + lastError)));
+            }
+        }
+        var reason = session == null ? lastError : "earlier commands are still unanswered: " + lastError;
+        unsent.forEach(submission -> submission.complete(Outcome.of(new RpcError(
+                ErrorCode.TEMPORARILY_UNAVAILABLE,
+                "the command could not be sent within " + submission.timeout + ": " + reason))));
+        send();
+    }
+
+    /** Accepts no further commands, and asks the replicas once to discard the session, which otherwise expires. */
+    Promise<?> close(Duration timeout) {
+        send();
+        isClosed = true;
+        failWaiting(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "the client has been closed"));
+        var closing = session;
+        if (closing == null) {
+            return Promises.ok(true);
+        }
+        closing.stop();
+        session = null;
+        return transport.call(new Wire.Close(group, closing.id()), timeout);
+    }
+}

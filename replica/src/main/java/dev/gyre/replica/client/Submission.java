@@ -1,0 +1,54 @@
+package dev.gyre.replica.client;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
+import dev.gyre.replica.wire.Answer;
+import java.time.Duration;
+
+/** A command of a client, from the call that submits it to its outcome. */
+public abstract class Submission {
+    final byte[] command;
+    final Duration timeout;
+    long deadlineNanos;
+
+    /** The number of requests in which it has been sent in its current session. */
+    int sends;
+
+    /** Whether its only copy has found the session ended, so that it can be sent in another. */
+    boolean isUnapplied;
+
+    private boolean isDone;
+
+    protected Submission(byte[] command, Duration timeout) {
+        this.command = command;
+        this.timeout = timeout;
+    }
+
+    /** Receives the outcome, on the client's thread. */
+    protected abstract void completed(Outcome<Answer.Applied> outcome);
+
+    final boolean isDone() {
+        return isDone;
+    }
+
+    final void complete(Outcome<Answer.Applied> outcome) {
+        if (!isDone) {
+            isDone = true;
+            completed(outcome);
+        }
+    }
+
+    /** Ends with an error of one copy. If there were others, one of them may have been applied. */
+    final void reject(RpcError error) {
+        if (sends > 1 && error.isDefinite()) {
+            completeInDoubt("a retry was refused: " + error.text());
+        } else {
+            complete(Outcome.of(error));
+        }
+    }
+
+    final void completeInDoubt(String reason) {
+        complete(Outcome.of(new RpcError(ErrorCode.TIMEOUT, "the command may or may not have been applied: " + reason)));
+    }
+}

@@ -1,0 +1,161 @@
+package dev.gyre.replica.node;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Promise;
+import dev.gyre.core.Role;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.loop.Gate;
+import dev.gyre.raft.admin.Promises;
+import dev.gyre.raft.engine.Engine;
+import dev.gyre.raft.engine.StateQuota;
+import dev.gyre.replica.Encoded;
+import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.state.Codecs;
+import dev.gyre.replica.state.EntryFormat;
+import dev.gyre.replica.state.Program;
+import dev.gyre.replica.state.ReplicatedMachine;
+import dev.gyre.replica.wire.Command;
+import dev.gyre.replica.wire.JsonProtocol;
+import dev.gyre.replica.wire.Wire;
+import java.util.function.Supplier;
+
+/**
+ * The checks that commands pass before they enter the log: of their senders at the node that receives them, and of their
+ * form, their version and the quota at the leader. A command that fails one is {@linkplain Command.Withheld withheld},
+ * and does not affect the others of its request.
+ */
+final class Admission<C> {
+    private final Codecs<C, ?> codecs;
+    private final int supportedVersion;
+    private final ReplicatedMachine<C, ?, ?> machine;
+    private final Engine engine;
+    private final StateQuota quota;
+    private final Applier applier;
+
+    Admission(Program<C, ?, ?> program, ReplicatedMachine<C, ?, ?> machine, Engine engine, StateQuota quota, Applier applier) {
+        this.codecs = program.codecs();
+        this.supportedVersion = program.version();
+        this.machine = machine;
+        this.engine = engine;
+        this.quota = quota;
+        this.applier = applier;
+    }
+
+    Batch<C> batch(Wire.Submit request) {
+        return new Batch<>(request, codecs, supportedVersion);
+    }
+
+    C decode(byte[] command) {
+        return Batch.decode(command, codecs, supportedVersion);
+    }
+
+    // ---- senders
+
+    /** Returns the role that a request of the public protocol requires. */
+    Role roleOf(ReplicaProtocol request) {
+        return switch (request) {
+            case ReplicaProtocol.Submit submit -> roleOf(submit.command(), Role.WRITE);
+            case ReplicaProtocol.Query query -> roleOf(query.command(), Role.READ);
+            default -> PayloadTypes.of(ReplicaProtocol.class).of(request).requiredRole().orElse(Role.MEMBER);
+        };
+    }
+
+    private Role roleOf(Encoded command, Role usual) {
+        try {
+            return codecs.declarationsOf(decode(JsonProtocol.extract(command, codecs.commands()))).roleOr(usual);
+        } catch (IllegalArgumentException notBase64) {
+            throw new RpcError(ErrorCode.MALFORMED_REQUEST, String.valueOf(notBase64.getMessage()));
+        }
+    }
+
+    /** Throws unless the sender of the current message may make a request of the public protocol. */
+    void authorize(ReplicaProtocol request, Gate gate) {
+        require(gate, PayloadTypes.of(ReplicaProtocol.class).of(request).name(), roleOf(request), () -> request);
+    }
+
+    void authorize(Wire.Query query, C command, Gate gate) {
+        require(
+                gate,
+                "query",
+                codecs.declarationsOf(command).roleOr(Role.READ),
+                () -> new ReplicaProtocol.Query(JsonProtocol.embed(query.command(), codecs.commands())));
+    }
+
+    /** Withholds the commands that the sender may not submit, and throws if it may not use a session at all. */
+    void authorize(Batch<C> batch, Gate gate) {
+        var request = batch.request();
+        batch.check((command, sent, sequence) -> require(
+                gate,
+                "submit",
+                codecs.declarationsOf(command).roleOr(Role.WRITE),
+                () -> new ReplicaProtocol.Submit(
+                        request.session(),
+                        sequence,
+                        request.acknowledged(),
+                        JsonProtocol.embed(sent.bytes(), codecs.commands()))));
+        // A place without a command is written to the log too.
+        if (batch.size() == 0 || !batch.request().commands().stream().allMatch(Command.Sent.class::isInstance)) {
+            authorize(new ReplicaProtocol.OpenSession(), gate);
+        }
+    }
+
+    private static void require(Gate gate, String type, Role role, Supplier<?> request) {
+        var refusal = gate.check(type, role, request);
+        if (refusal.isPresent()) {
+            throw refusal.get();
+        }
+    }
+
+    // ---- the leader
+
+    /** Checks the commands, and has the leader propose them. */
+    Promise<Wire> submit(Batch<C> batch, Leader leader) {
+        long maxBytes = (long) engine.maxEntryBytes() - EntryFormat.OVERHEAD_BYTES - Integer.BYTES;
+        batch.check((command, sent, sequence) -> {
+            if (sent.bytes().length > maxBytes) {
+                throw new RpcError(
+                        ErrorCode.MALFORMED_REQUEST,
+                        "the command is too large: it has " + sent.bytes().length + " bytes, but the limit is " + maxBytes
+                                + ". Split it, or raise both Limits.maxEntryBytes and the maxBytes of the codec");
+            }
+        });
+        if (batch.version(0, batch.size()) <= applier.summary().version()) {
+            return withinQuota(batch, leader);
+        }
+        return Promises.andThen(leader.activate(), obstacle -> {
+            int active = applier.summary().version();
+            batch.check((command, sent, sequence) -> {
+                int version = codecs.declarationsOf(command).version();
+                if (version > active) {
+                    throw new RpcError(
+                            ReplicaProtocol.VERSION_NOT_ACTIVE,
+                            "the command needs version " + version + " of the program, but version " + active
+                                    + " is active; " + obstacle);
+                }
+            });
+            return withinQuota(batch, leader);
+        });
+    }
+
+    private Promise<Wire> withinQuota(Batch<C> batch, Leader leader) {
+        if (!quota.isExceeded()) {
+            return leader.submit(batch);
+        }
+        var checked = engine.read(() -> {
+            batch.check((command, sent, sequence) -> admit(command));
+            return batch;
+        });
+        return Promises.andThen(checked, result -> leader.submit(result.get()));
+    }
+
+    private void admit(C command) {
+        try {
+            machine.admit(command, quota);
+        } catch (RpcError refusal) {
+            throw refusal;
+        } catch (RuntimeException e) {
+            throw new RpcError(ErrorCode.ABORT, "Machine.growthOf has thrown: " + e);
+        }
+    }
+}

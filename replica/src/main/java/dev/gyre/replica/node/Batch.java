@@ -1,0 +1,110 @@
+package dev.gyre.replica.node;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.RpcError;
+import dev.gyre.raft.engine.Attempt;
+import dev.gyre.raft.session.SessionRequest;
+import dev.gyre.replica.state.Codecs;
+import dev.gyre.replica.state.Entry;
+import dev.gyre.replica.wire.Command;
+import dev.gyre.replica.wire.Wire;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The commands of one request while they are checked. Each is decoded at most once, and may be withheld. */
+final class Batch<C> {
+    private final Codecs<C, ?> codecs;
+    private final int supportedVersion;
+    private final @Nullable Object[] decoded;
+    private Wire.Submit request;
+
+    /** A check of one command. */
+    @FunctionalInterface
+    interface Check<C> {
+        /** @throws RpcError to withhold the command, or to fail the whole request if it is worth repeating */
+        void apply(C command, Command.Sent sent, long sequence);
+    }
+
+    Batch(Wire.Submit request, Codecs<C, ?> codecs, int supportedVersion) {
+        this.request = request;
+        this.codecs = codecs;
+        this.supportedVersion = supportedVersion;
+        decoded = new Object[request.commands().size()];
+    }
+
+    /** Returns the request, without the commands that have been withheld. */
+    Wire.Submit request() {
+        return request;
+    }
+
+    /**
+     * Decodes a command of a client.
+     *
+     * @throws RpcError if it is not a command of this program
+     */
+    static <C> C decode(byte[] bytes, Codecs<C, ?> codecs, int supportedVersion) {
+        var result = Attempt.of(() -> codecs.decodeCommand(bytes));
+        if (result.failure().isEmpty() && result.get() != null) {
+            return result.get();
+        }
+        var reason = result.failure()
+                .map(failure -> failure instanceof IllegalArgumentException ? failure.getMessage() : failure.toString());
+        throw new RpcError(
+                ErrorCode.MALFORMED_REQUEST,
+                "this is not a command of version " + supportedVersion + " of the program: " + reason.orElse("it is null"));
+    }
+
+    /** Checks every command that has not been withheld yet. One that cannot be decoded is withheld too. */
+    @SuppressWarnings("unchecked") // The array holds only what the codec has decoded.
+    void check(Check<C> check) {
+        List<Command> changed = null;
+        var commands = request.commands();
+        for (int i = 0; i < decoded.length; i++) {
+            if (commands.get(i) instanceof Command.Sent sent) {
+                try {
+                    C command = decoded[i] == null ? decode(sent.bytes(), codecs, supportedVersion) : (C) decoded[i];
+                    decoded[i] = command;
+                    check.apply(command, sent, request.first() + i);
+                } catch (RpcError refusal) {
+                    if (refusal.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)) {
+                        throw refusal;
+                    }
+                    changed = changed == null ? new ArrayList<>(commands) : changed;
+                    changed.set(i, Command.Withheld.by(refusal));
+                    decoded[i] = null;
+                }
+            }
+        }
+        if (changed != null) {
+            request = request.with(changed);
+        }
+    }
+
+    /** Returns the highest program version that a range of the checked commands needs. */
+    @SuppressWarnings("unchecked") // The array holds only what the codec has decoded.
+    int version(int from, int to) {
+        int version = 1;
+        for (int i = from; i < to; i++) {
+            if (decoded[i] != null) {
+                version = Math.max(version, codecs.declarationsOf((C) decoded[i]).version());
+            }
+        }
+        return version;
+    }
+
+    int size() {
+        return decoded.length;
+    }
+
+    /** Returns the operation for a range of the checked commands. */
+    Entry.Commands entry(int from, int to) {
+        return new Entry.Commands(
+                new SessionRequest(request.session(), request.first() + from, request.acknowledged()),
+                request.isOrdered(),
+                version(from, to),
+                request.commands().subList(from, to),
+                Arrays.copyOfRange(decoded, from, to));
+    }
+}

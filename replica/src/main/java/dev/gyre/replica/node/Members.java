@@ -1,0 +1,108 @@
+package dev.gyre.replica.node;
+
+import dev.gyre.core.Network;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.raft.RaftService;
+import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.wire.JsonProtocol;
+import dev.gyre.replica.wire.Wire;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** The way to the other members of a group, whichever release they run. */
+final class Members {
+    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(500);
+
+    /**
+     * What the other members have reported.
+     *
+     * @param silent those that have not answered in time
+     * @param outdated those among the others that run a release of Gyre before 0.3.0
+     */
+    record Census(SortedMap<String, Wire.Report> reports, List<String> silent, List<String> outdated) {
+        /** Returns the highest version that this member and all that have answered support. */
+        int commonVersion(int own) {
+            return reports.values().stream().mapToInt(Wire.Report::version).reduce(own, Math::min);
+        }
+    }
+
+    private final NodeContext<ReplicaProtocol, Runnable> node;
+    private final Network<Wire> network;
+    private final RaftService<?> raft;
+    private final JsonProtocol json;
+    private final String group;
+
+    /** @param group the name of the group in requests */
+    Members(NodeContext<ReplicaProtocol, Runnable> node, RaftService<?> raft, JsonProtocol json, String group) {
+        this.node = node;
+        this.network = node.networkFor(Wire.class);
+        this.raft = raft;
+        this.json = json;
+        this.group = group;
+    }
+
+    List<String> others() {
+        return raft.status().core().membership().all().stream()
+                .filter(member -> !member.equals(node.nodeId()))
+                .toList();
+    }
+
+    /** Returns whether this member and the given ones are a majority of the voters. */
+    boolean isMajorityWith(Collection<String> others) {
+        var voters = raft.status().core().membership().voters();
+        long count = voters.stream()
+                .filter(voter -> voter.equals(node.nodeId()) || others.contains(voter))
+                .count();
+        return 2 * count > voters.size();
+    }
+
+    /** Sends a message of the public protocol that has no reply. */
+    void send(String member, ReplicaProtocol message) {
+        if (group.equals(Wire.MAIN)) {
+            node.network().send(member, message);
+        } else {
+            network.send(member, new Wire.InGroup(group, message));
+        }
+    }
+
+    /** @param onOutdated runs if the member turns out to know only the public protocol */
+    Promise<Wire> call(String member, Wire.Request request, Duration timeout, Runnable onOutdated) {
+        return network.rpc(member, request, timeout).then(outcome -> {
+            if (!JsonProtocol.isUnsupported(outcome)) {
+                return Promise.of(outcome);
+            }
+            onOutdated.run();
+            return callOutdated(member, request, timeout);
+        });
+    }
+
+    /** Calls a member that is known to run an earlier release. */
+    Promise<Wire> callOutdated(String member, Wire.Request request, Duration timeout) {
+        return json.call(request, message -> node.network().rpc(member, message, timeout));
+    }
+
+    /** Asks all other members about their machines. The promise does not fail. */
+    Promise<Census> census() {
+        var others = others();
+        var outdated = new ArrayList<String>();
+        var answers = others.stream()
+                .map(member -> call(member, new Wire.Probe(group), PROBE_TIMEOUT, () -> outdated.add(member)))
+                .toList();
+        return Promise.all(answers).map(outcomes -> {
+            var reports = new TreeMap<String, Wire.Report>();
+            for (int i = 0; i < others.size(); i++) {
+                if (outcomes.get(i) instanceof Outcome.Ok<Wire>(Wire.Report report)) {
+                    reports.put(others.get(i), report);
+                }
+            }
+            var silent = others.stream().filter(member -> !reports.containsKey(member));
+            return new Census(reports, silent.toList(), outdated);
+        });
+    }
+}

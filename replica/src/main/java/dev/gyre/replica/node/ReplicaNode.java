@@ -1,0 +1,333 @@
+package dev.gyre.replica.node;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Event;
+import dev.gyre.core.Message;
+import dev.gyre.core.Network;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Principal;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.Service;
+import dev.gyre.core.loop.Gate;
+import dev.gyre.core.loop.LogText;
+import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.RaftGroups;
+import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftService;
+import dev.gyre.raft.admin.AdministeredGroup;
+import dev.gyre.raft.admin.NodeAdmin;
+import dev.gyre.raft.admin.Promises;
+import dev.gyre.raft.core.Membership;
+import dev.gyre.raft.engine.Engine;
+import dev.gyre.raft.engine.State;
+import dev.gyre.raft.replicated.ReplicaFlags;
+import dev.gyre.raft.storage.EntryCodec;
+import dev.gyre.replica.Machine;
+import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.state.Entry;
+import dev.gyre.replica.state.EntryFormat;
+import dev.gyre.replica.state.MachineStorage;
+import dev.gyre.replica.state.Program;
+import dev.gyre.replica.wire.Wire;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The replicas of one node: a main group, and any number of further ones. It routes messages to their members. */
+public final class ReplicaNode {
+    private static final Logger log = LoggerFactory.getLogger(ReplicaNode.class);
+
+    /** The name of the main Raft group, which is the one that the tools for logs assume. */
+    private static final String MAIN_GROUP = "raft";
+
+    private static final String MACHINE_FOLDER = "machine";
+
+    private final NodeContext<ReplicaProtocol, Runnable> node;
+    private final SteadyClock clock;
+
+    /** The members by their names in requests. A thread that closes their machines reads it after the node has ended. */
+    private final SortedMap<String, Member<?, ?, ?>> members = Collections.synchronizedSortedMap(new TreeMap<>());
+
+    /** The groups whose machines are still open, although they have been told to stop. */
+    private final SortedSet<String> stopping = new TreeSet<>();
+
+    private @Nullable RaftGroups<Runnable> groups;
+    private @Nullable NodeAdmin admin;
+
+    /** Embeds the protocol of Java clients in a node that is being constructed. */
+    public ReplicaNode(NodeContext<ReplicaProtocol, Runnable> node) {
+        this.node = node;
+        clock = new SteadyClock(node);
+        node.<Wire, Void, Service<Wire, Void>>embed(Wire.class, part -> this::step);
+        node.requireRoles(request -> member(Wire.MAIN).roleOf(request));
+    }
+
+    // ---- groups
+
+    /** Starts the main group, while the node is being constructed. */
+    public <C, R, S extends Machine<C, R>> Member<C, R, S> startMain(Program<C, R, S> program, MemberSettings settings) {
+        var host = new Member.Host() {
+            @Override
+            public RaftService<Entry> addRaft(RaftOptions<Entry> options, Consumer<RaftEvent<Entry>> events) {
+                var raft = RaftService.embed(node, options, event -> () -> events.accept(event));
+                groups = raft.groupsIn(node);
+                return raft;
+            }
+
+            @Override
+            public AdministeredGroup administer(
+                    RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems) {
+                admin = NodeAdmin.embed(node, raft, options, () -> withFurtherProblems(problems.get()));
+                return admin.main();
+            }
+        };
+        return start(Wire.MAIN, host, options(MAIN_GROUP, Optional.empty(), program, settings), program, settings);
+    }
+
+    /**
+     * Starts a further group.
+     *
+     * @param founders the members with which the group is founded, unless they are those of the main group
+     * @throws IllegalArgumentException if the name is malformed or in use
+     */
+    public <C, R, S extends Machine<C, R>> Member<C, R, S> start(
+            String name, Optional<List<String>> founders, Program<C, R, S> program, MemberSettings settings) {
+        var options = options(name, founders, program, settings);
+        requireUnused(name);
+        var host = new Member.Host() {
+            @Override
+            public RaftService<Entry> addRaft(RaftOptions<Entry> options, Consumer<RaftEvent<Entry>> events) {
+                return groups().add(options, event -> () -> {
+                    if (members.containsKey(name)) { // otherwise its machine could not be opened
+                        events.accept(event);
+                    }
+                });
+            }
+
+            @Override
+            public AdministeredGroup administer(
+                    RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems) {
+                return admin().add(raft, options, problems);
+            }
+        };
+        try {
+            return start(name, host, options, program, settings);
+        } catch (RuntimeException e) {
+            admin().remove(name);
+            groups().stop(name);
+            throw e;
+        }
+    }
+
+    private void requireUnused(String name) {
+        if (name.isEmpty() || name.equals(MAIN_GROUP) || members.containsKey(name)) {
+            throw new IllegalArgumentException(node.nodeId() + " is running a group \"" + name + "\": "
+                    + (members.containsKey(name) && !name.isEmpty() ? "close its replica first" : "choose another name"));
+        }
+    }
+
+    private RaftOptions<Entry> options(
+            String name, Optional<List<String>> founders, Program<?, ?, ?> program, MemberSettings settings) {
+        var defaults = RaftOptions.Proposing.defaults();
+        var timeout = Duration.ofNanos(
+                Math.max(defaults.timeout().toNanos(), 2 * settings.raft().timing().electionTimeoutMaxNanos()));
+        // Requests are forwarded instead of entries, because only the leader may stamp an entry.
+        var options = RaftOptions.of(new EntryFormat(program.codecs().commands()))
+                .named(name)
+                .settings(settings.raft())
+                .proposals(new RaftOptions.Proposing(timeout, defaults.waitingMax(), false));
+        if (founders.isPresent()) {
+            return options.members(founders.get().contains(node.nodeId()) ? Membership.of(founders.get()) : Membership.NONE);
+        }
+        return ReplicaFlags.isJoining(node.arguments()) ? options.members(Membership.NONE) : options;
+    }
+
+    private Optional<Path> machineFolder(String address) {
+        var name = address.equals(Wire.MAIN) ? MACHINE_FOLDER : MACHINE_FOLDER + "-" + address;
+        return node.storage().folder().map(folder -> folder.resolve(name));
+    }
+
+    private <C, R, S extends Machine<C, R>> Member<C, R, S> start(
+            String address, Member.Host host, RaftOptions<Entry> options, Program<C, R, S> program, MemberSettings settings) {
+        var storage = MachineStorage.open(program, machineFolder(address));
+        try {
+            var member = new Member<>(node, host, clock, address, options, program, storage, settings);
+            members.put(address, member);
+            return member;
+        } catch (IOException e) {
+            throw new UncheckedIOException("the machine cannot continue from its last commit: " + e.getMessage(), e);
+        } finally {
+            if (!members.containsKey(address) && storage.state() instanceof State.OnDisk opened) {
+                closeQuietly(opened);
+            }
+        }
+    }
+
+    private RaftGroups<Runnable> groups() {
+        return Objects.requireNonNull(groups);
+    }
+
+    private NodeAdmin admin() {
+        return Objects.requireNonNull(admin);
+    }
+
+    /** Stops a further group at this node, and keeps its files. */
+    public Promise<Boolean> stop(Member<?, ?, ?> member) {
+        var name = member.address();
+        if (!member.equals(members.get(name)) || !stopping.add(name)) {
+            return Promises.ok(false);
+        }
+        admin().remove(name);
+        return groups().stop(name).then(stopped -> member.stop()).map(closed -> {
+            stopping.remove(name);
+            members.remove(name);
+            return true;
+        });
+    }
+
+    /** Deletes the files of a further group that is not running, and returns a promise of whether it had a log. */
+    public Promise<Boolean> delete(String name) {
+        var unused = RaftOptions.of(EntryCodec.bytes()).named(name); // a valid name cannot lead out of the data folder
+        requireUnused(name);
+        var folders = machineFolder(name).stream()
+                .flatMap(folder -> Stream.of(folder, MachineStorage.metadataFolder(folder)))
+                .toList();
+        // A log without its machine is refused at the start, whereas a machine without its log could pass for new.
+        Promise<Boolean> machine = folders.isEmpty() ? Promises.ok(true) : node.background(() -> deleteAll(folders));
+        return Promises.andThen(machine, deleted -> members.containsKey(name)
+                ? Promises.unavailable("the group \"" + name + "\" was started while it was being deleted")
+                : groups().delete(name));
+    }
+
+    private static boolean deleteAll(List<Path> folders) throws IOException {
+        for (var folder : folders) {
+            if (Files.exists(folder)) {
+                try (var files = Files.walk(folder)) {
+                    for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+                        Files.delete(file);
+                    }
+                }
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether the calling thread, which may be any, is running code of a machine or a reader of one. */
+    public boolean isInsideMachine() {
+        return Engine.isInsideTask(admin().main().node());
+    }
+
+    /** Returns the names of the further groups that have a log at this node. */
+    public List<String> storedGroups() {
+        return groups().storedNames().stream()
+                .filter(name -> !name.equals(MAIN_GROUP))
+                .toList();
+    }
+
+    /** The status of the main group is what operators look at, so it has the problems of all. */
+    private List<String> withFurtherProblems(List<String> own) {
+        var problems = new ArrayList<>(own);
+        members.forEach((name, member) -> {
+            if (!name.equals(Wire.MAIN)) {
+                member.admin().problems().forEach(problem -> problems.add("group " + name + ": " + problem));
+            }
+        });
+        return problems;
+    }
+
+    // ---- messages
+
+    private Member<?, ?, ?> member(String name) {
+        var member = members.get(name.equals(MAIN_GROUP) ? Wire.MAIN : name);
+        if (member == null) {
+            throw new RpcError(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    node.nodeId() + " has no group \"" + LogText.truncate(name) + "\": check the name, or ask another node");
+        }
+        return member;
+    }
+
+    private static Member.Origin originOf(Network<?> network) {
+        return network.principal().orElse(null) instanceof Principal.Peer ? Member.Origin.MEMBER : Member.Origin.CLIENT;
+    }
+
+    private void step(Event<Wire, Void> event, Network<Wire> network) {
+        if (!(event instanceof Event.Received<Wire, Void>(var message))) {
+            return;
+        }
+        switch (message.payload()) {
+            case Wire.Request request -> {
+                var member = member(request.group());
+                var reply = originOf(network) == Member.Origin.MEMBER
+                        ? member.serve(request, Member.Origin.MEMBER)
+                        : member.serveClient(request, Gate.of(network));
+                reply(message, reply, network);
+            }
+            case Wire.InGroup(var group, var request) -> {
+                var member = member(group);
+                member.authorize(request, Gate.of(network));
+                member.serve(message.src(), request, originOf(network))
+                        .ifPresent(reply -> reply(message, reply, node.network()));
+            }
+            default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
+        }
+    }
+
+    /** Handles a message of the public protocol, which is for the main group. */
+    public void receive(Message<ReplicaProtocol> message, Network<ReplicaProtocol> network) {
+        member(Wire.MAIN)
+                .serve(message.src(), message.payload(), originOf(network))
+                .ifPresent(reply -> reply(message, reply, network));
+    }
+
+    private static <M> void reply(Message<?> message, Promise<M> reply, Network<M> network) {
+        reply.whenDone(outcome -> {
+            switch (outcome) {
+                case Outcome.Ok<M>(var payload) -> network.reply(message, payload);
+                case Outcome.Failed<M>(var error) -> network.reply(message, error);
+                case Outcome.Unknown<M>(var error) -> network.reply(message, error);
+            }
+        });
+    }
+
+    // ---- the end of the node
+
+    /** Commits and closes the machines, when the node has handled its last event. */
+    public void shutDown() {
+        List.copyOf(members.values()).forEach(Member::shutDown);
+    }
+
+    /** Closes the machines that are still open, after the node has ended or has failed to start. For any thread. */
+    public void close() {
+        List.copyOf(members.values()).forEach(member -> closeQuietly(member::close));
+    }
+
+    private static void closeQuietly(Closeable machine) {
+        try {
+            machine.close();
+        } catch (IOException e) {
+            log.warn("the machine could not be closed", e);
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package dev.gyre.replica.state;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.RpcError;
+import dev.gyre.raft.engine.StateQuota;
+import dev.gyre.raft.replicated.Growth;
+import dev.gyre.replica.Context;
+import dev.gyre.replica.DiskMachine;
+import dev.gyre.replica.Machine;
+import dev.gyre.replica.wire.Answer;
+import dev.gyre.replica.wire.Call;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the calls of the machine that one entry causes: its timers, the ends of sessions, and its commands. It numbers
+ * them, leaves out those that the group has decided to refuse, and turns replies into answers.
+ */
+final class Calls<C, R> {
+    private static final Logger log = LoggerFactory.getLogger(Calls.class);
+
+    /** Abandons an entry at a call that has failed. */
+    static final class Halt extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final transient Failure failure;
+
+        Halt(Failure failure) {
+            super(failure.description(), failure.cause().orElse(null), false, false);
+            this.failure = failure;
+        }
+
+        Failure failure() {
+            return failure;
+        }
+    }
+
+    private final Machine<C, R> machine;
+    private final Codecs<C, R> codecs;
+    private final Ledger ledger;
+    private final Map<Call, String> refusals;
+    private final StateQuota quota;
+    private final long logIndex;
+    private final EntryContext<C, R> context;
+    private int ordinal;
+
+    /** @param refusals the calls that the group has decided to refuse, with the reasons */
+    Calls(
+            Machine<C, R> machine,
+            Codecs<C, R> codecs,
+            Ledger ledger,
+            Map<Call, String> refusals,
+            StateQuota quota,
+            long logIndex) {
+        this.machine = machine;
+        this.codecs = codecs;
+        this.ledger = ledger;
+        this.refusals = refusals;
+        this.quota = quota;
+        this.logIndex = logIndex;
+        context = new EntryContext<>(ledger, codecs);
+    }
+
+    /** Begins the next call, and returns the reason why it is refused, or null if it is to be made. */
+    private @Nullable String begin() {
+        ordinal++;
+        if (ledger.counters.isBinary) {
+            ledger.counters.index++;
+        }
+        var reason = refusals.isEmpty() ? null : refusals.get(new Call(logIndex, ordinal));
+        if (reason != null) {
+            ledger.counters.refused.add(new Call(logIndex, ordinal));
+        }
+        return reason;
+    }
+
+    private Halt halt(String what, Throwable cause) {
+        if (cause instanceof OutOfMemoryError fatal) {
+            throw fatal;
+        }
+        return new Halt(new Failure(new Call(logIndex, ordinal), what + ": " + cause, Optional.of(cause)));
+    }
+
+    /** Fires the timers that are due. */
+    void fireTimers() {
+        while (ledger.timers().nextDeadlineNanos() <= ledger.timeNanos()) {
+            var timer = ledger.timers().first();
+            ledger.cancel(timer.key());
+            var unused = apply(timer.command(), null, 0);
+        }
+    }
+
+    /** Reports sessions that have ended to the machine. */
+    void endSessions(List<Long> sessions) {
+        for (long session : ledger.counters.isBinary ? sessions : List.<Long>of()) {
+            if (begin() == null) {
+                context.open(0);
+                try {
+                    machine.sessionEnded(session, context);
+                } catch (RpcError refusal) {
+                    log.debug("the machine has refused the end of session {}", session, refusal);
+                } catch (Exception | Error failure) {
+                    throw halt("sessionEnded has thrown", failure);
+                } finally {
+                    context.close();
+                }
+            }
+        }
+    }
+
+    /**
+     * Applies a command.
+     *
+     * @param decoded the command, if it has been decoded already
+     * @param session the session of its client, or 0 for a timer
+     */
+    Answer apply(byte[] bytes, @Nullable C decoded, long session) {
+        var reason = begin();
+        if (reason != null) {
+            return Answer.Refused.by(ErrorCode.ABORT, reason);
+        }
+        C command;
+        try {
+            command = decoded != null ? decoded : codecs.decodeCommand(bytes);
+        } catch (Exception | Error failure) {
+            throw halt("this program cannot decode a command that is in the log", failure);
+        }
+        context.open(session);
+        try {
+            boolean isTrial = quota.isExceeded() && quota.beginTrial(command, growthOf(machine, command));
+            var answer = answer(machine, command, context, codecs);
+            if (isTrial) {
+                quota.endTrial(command);
+            } else {
+                quota.applied(1, bytes.length);
+            }
+            return answer;
+        } catch (Exception | Error failure) {
+            throw halt("the command " + command.getClass().getSimpleName() + " has thrown", failure);
+        } finally {
+            context.close();
+        }
+    }
+
+    /** Returns the growth of a command. That of a machine on disk shows only at a commit, and so cannot be tried. */
+    static <C> Growth growthOf(Machine<C, ?> machine, C command) {
+        var growth = machine.isQuery(command) ? Growth.NONE : machine.growthOf(command);
+        return growth == Growth.UNKNOWN && machine instanceof DiskMachine ? Growth.POSSIBLE : growth;
+    }
+
+    /** Calls the machine, and returns its reply or its refusal. */
+    static <C, R> Answer answer(Machine<C, R> machine, C command, Context<C, R> context, Codecs<C, R> codecs) {
+        R reply;
+        try {
+            reply = machine.apply(command, context);
+        } catch (RpcError refusal) {
+            return Answer.Refused.by(refusal.code(), refusal.text());
+        }
+        if (reply == null && !codecs.replyType().hasRawClass(Void.class)) {
+            return unsendable("it is null");
+        }
+        try {
+            var encoded = codecs.encodeReply(reply);
+            return encoded.length <= codecs.replies().maxBytes()
+                    ? new Answer.Applied(context.index(), encoded)
+                    : unsendable("it is larger than " + codecs.replies().maxBytes() + " bytes");
+        } catch (IllegalArgumentException e) {
+            return unsendable(String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+            return unsendable(e.toString());
+        }
+    }
+
+    private static Answer unsendable(String reason) {
+        return Answer.Refused.by(ErrorCode.CRASH, "the command was applied, but its reply cannot be sent: " + reason);
+    }
+}

@@ -1,0 +1,118 @@
+package dev.gyre.replica.state;
+
+import dev.gyre.core.json.JsonRecords;
+import dev.gyre.replica.Encoded;
+import dev.gyre.replica.Published;
+import dev.gyre.replica.wire.Binary;
+import dev.gyre.replica.wire.Call;
+import dev.gyre.replica.wire.JsonProtocol;
+import dev.gyre.replica.wire.Notice;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stored forms of a whole {@link Ledger}. It is JSON for as long as the group's {@linkplain Entry entries} are. The
+ * binary form is the byte 2, the counters, the sessions, the index of the last discarded event, the timers and the events.
+ */
+final class LedgerFormat {
+    private static final int JSON = 1;
+    private static final byte BINARY = 2;
+
+    private static final class Lazy {
+        static final JsonRecords<Stored> STORED = JsonRecords.of(Stored.class);
+    }
+
+    /** @param refused absent in a ledger of release 0.2.0 */
+    @SuppressWarnings("ArrayRecordComponent") // Only written and read.
+    record Stored(
+            int format,
+            long group,
+            long index,
+            int version,
+            byte[] sessions,
+            List<StoredTimer> timers,
+            long discardedIndex,
+            List<Published<Encoded>> events,
+            @Nullable List<Call> refused) {}
+
+    record StoredTimer(String key, long deadlineNanos, Encoded command) {}
+
+    private LedgerFormat() {}
+
+    static byte[] encode(Ledger ledger) {
+        return ledger.counters.isBinary ? Binary.encode(ledger, 1 << 10, LedgerFormat::write) : toJson(ledger);
+    }
+
+    /** @throws IllegalArgumentException if the bytes are not a ledger that this release can read */
+    static Ledger decode(byte[] bytes, Ledger.Settings settings) {
+        if (bytes.length > 0 && bytes[0] == '{') {
+            return fromJson(Lazy.STORED.decode(bytes), settings);
+        }
+        return Binary.decode("the replica's metadata", bytes, in -> read(in, settings));
+    }
+
+    private static void write(Ledger ledger, DataOutput out) throws IOException {
+        out.writeByte(BINARY);
+        ledger.counters.write(out);
+        Binary.writeBytes(ledger.sessions().toBytes(), out);
+        out.writeLong(ledger.events().discardedIndex());
+        Binary.writeList(ledger.timers().toList(), TimerTable.Pending::write, out);
+        Binary.writeList(ledger.events().toList(), Notice::write, out);
+    }
+
+    private static Ledger read(ByteBuffer in, Ledger.Settings settings) {
+        requireFormat(in.get(), BINARY);
+        var ledger = new Ledger(settings);
+        ledger.counters.read(in);
+        ledger.load(Binary.readBytes(in), in.getLong());
+        Binary.readList(TimerTable.Pending::read, in).forEach(ledger::schedule);
+        Binary.readList(Notice::read, in).forEach(ledger::publish);
+        return ledger;
+    }
+
+    private static void requireFormat(int found, int expected) {
+        if (found != expected) {
+            throw new IllegalArgumentException("the replica's metadata has format " + found
+                    + ", but this version of Gyre reads only those up to " + BINARY + ": upgrade Gyre at this node");
+        }
+    }
+
+    private static byte[] toJson(Ledger ledger) {
+        var json = ledger.settings().json();
+        var counters = ledger.counters;
+        var timers = ledger.timers().toList().stream()
+                .map(timer -> new StoredTimer(
+                        timer.key(), timer.deadlineNanos(), JsonProtocol.embed(timer.command(), json.commands())))
+                .toList();
+        return Lazy.STORED.encode(new Stored(
+                JSON,
+                counters.group,
+                counters.index,
+                counters.version,
+                ledger.sessions().toBytes(),
+                timers,
+                ledger.events().discardedIndex(),
+                ledger.events().toList().stream().map(json::toPublic).toList(),
+                counters.refused.isEmpty() ? null : List.copyOf(counters.refused)));
+    }
+
+    private static Ledger fromJson(Stored stored, Ledger.Settings settings) {
+        requireFormat(stored.format, JSON);
+        var ledger = new Ledger(settings);
+        ledger.counters.group = stored.group;
+        ledger.counters.index = stored.index;
+        ledger.counters.version = stored.version;
+        ledger.counters.refused.addAll(Objects.requireNonNullElse(stored.refused, List.of()));
+        ledger.load(stored.sessions, stored.discardedIndex);
+        for (var timer : stored.timers) {
+            var command = JsonProtocol.extract(timer.command, settings.json().commands());
+            ledger.schedule(new TimerTable.Pending(timer.key, timer.deadlineNanos, command));
+        }
+        stored.events.forEach(event -> ledger.publish(settings.json().toNotice(event)));
+        return ledger;
+    }
+}

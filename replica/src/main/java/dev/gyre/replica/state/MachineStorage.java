@@ -1,0 +1,90 @@
+package dev.gyre.replica.state;
+
+import dev.gyre.raft.engine.State;
+import dev.gyre.replica.DiskMachine;
+import dev.gyre.replica.Machine;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The way in which a {@link ReplicatedMachine} is stored: by a snapshot codec, or by the machine itself.
+ *
+ * <p>A snapshot consists of the log index (8 bytes), the length of the ledger (4 bytes), the ledger, and the machine's
+ * own bytes. A backup consists of a {@link Backup} and the machine's own bytes.
+ *
+ * @param <C> the type of the commands
+ * @param <R> the type of the replies and events
+ * @param <S> the class of the machine
+ */
+public abstract sealed class MachineStorage<C, R, S extends Machine<C, R>> permits HeapStorage, DiskStorage {
+    /** The beginning of a snapshot. */
+    record Head(long logIndex, Ledger ledger) {}
+
+    final Program<C, R, S> program;
+    final ReplicatedMachine<C, R, S> replicated;
+
+    MachineStorage(Program<C, R, S> program, S machine) {
+        this.program = program;
+        replicated = new ReplicatedMachine<>(program, machine);
+    }
+
+    /**
+     * Creates a machine.
+     *
+     * @param folder the folder for the files of a machine on disk, which need not exist
+     * @throws IllegalArgumentException if it is to be stored as JSON, and has a field that cannot be
+     */
+    public static <C, R, S extends Machine<C, R>> MachineStorage<C, R, S> open(
+            Program<C, R, S> program, Optional<Path> folder) {
+        var machine = program.factory().apply(folder);
+        return machine instanceof DiskMachine
+                ? new DiskStorage<>(program, machine, folder)
+                : new HeapStorage<>(program, machine, () -> program.factory().apply(folder));
+    }
+
+    /** Returns the folder in which the replica keeps its own files for a machine on disk. */
+    public static Path metadataFolder(Path machineFolder) {
+        return machineFolder.resolveSibling(machineFolder.getFileName() + ".metadata");
+    }
+
+    public ReplicatedMachine<C, R, S> replicated() {
+        return replicated;
+    }
+
+    /** Returns this object as the engine uses it. */
+    public abstract State state();
+
+    /** Returns the machine's hash, if it has one. */
+    public abstract OptionalLong hash() throws IOException;
+
+    /** Returns the machine if it is stored as JSON, and so can be compared field by field. */
+    public abstract Optional<S> comparable();
+
+    /** Returns why the state must be neither read nor stored for now, if that is so. */
+    public Optional<String> obstacle() {
+        return replicated.obstacle();
+    }
+
+    byte[] snapshotHead(long logIndex) {
+        var ledger = LedgerFormat.encode(replicated.ledger());
+        return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + ledger.length)
+                .putLong(logIndex)
+                .putInt(ledger.length)
+                .put(ledger)
+                .array();
+    }
+
+    Head readHead(InputStream snapshot) throws IOException {
+        var in = new DataInputStream(snapshot);
+        return new Head(in.readLong(), LedgerFormat.decode(in.readNBytes(in.readInt()), program.ledgerSettings()));
+    }
+
+    byte[] backupHead() {
+        return Backup.of(program, replicated.ledger()).toBytes();
+    }
+}

@@ -1,0 +1,36 @@
+package dev.gyre.replica.state;
+
+import dev.gyre.core.InvariantViolation;
+import dev.gyre.replica.Machine;
+import dev.gyre.replica.SnapshotCodec;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The application's part of a replica.
+ *
+ * @param factory creates a machine, given the folder for its files if the node has a data folder
+ * @param snapshotCodec the format of a machine in memory, unless that is JSON
+ * @param version the highest program version that it can apply
+ * @param historyBytes the size of the events to retain
+ */
+public record Program<C, R, S extends Machine<C, R>>(
+        Class<S> type,
+        Function<Optional<Path>, S> factory,
+        Codecs<C, R> codecs,
+        Optional<SnapshotCodec<S>> snapshotCodec,
+        int version,
+        long historyBytes) {
+    Ledger.Settings ledgerSettings() {
+        return new Ledger.Settings(codecs.json(), historyBytes);
+    }
+
+    /** Throws unless this program can apply the commands of a version. */
+    void requireSupported(int active) {
+        if (active > version) {
+            throw new InvariantViolation("the group uses version " + active + " of the program, but this node runs"
+                    + " version " + version + ": upgrade this node");
+        }
+    }
+}

@@ -1,0 +1,436 @@
+package dev.gyre.replica.state;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.InvariantViolation;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
+import dev.gyre.raft.engine.Attempt;
+import dev.gyre.raft.engine.Engine;
+import dev.gyre.raft.engine.StateQuota;
+import dev.gyre.raft.session.SessionOutcome;
+import dev.gyre.raft.session.SessionRequest;
+import dev.gyre.replica.Indexed;
+import dev.gyre.replica.Machine;
+import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.wire.Answer;
+import dev.gyre.replica.wire.Call;
+import dev.gyre.replica.wire.Command;
+import dev.gyre.replica.wire.Wire;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A machine and its {@link Ledger}, which change together as entries are applied. The engine calls its methods one at a
+ * time.
+ *
+ * <p>If a call of the machine fails, the state may be half changed. This object then <em>halts</em>: it applies, reads and
+ * stores nothing until it is reset or replaced. What it learns of the group's decisions outlasts that, so that the call
+ * is left out when the entry is applied again.
+ *
+ * @param <C> the type of the commands
+ * @param <R> the type of the replies and events
+ * @param <S> the class of the machine
+ */
+public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
+    private static final Logger log = LoggerFactory.getLogger(ReplicatedMachine.class);
+
+    /** Leaves room for 2^52 indexes or microseconds below 2^53, up to which every JSON parser reads integers exactly. */
+    private static final long SESSION_BASE_MASK = (1L << 52) - 1;
+
+    /** A snapshot follows each decision, so only those that are close together are needed at the same time. */
+    private static final int MAX_REFUSALS = 1 << 16;
+
+    /** A session outlives two lost keep-alives. */
+    private static final int KEEP_ALIVES_PER_TIMEOUT = 3;
+
+    /**
+     * The result of an entry.
+     *
+     * @param answer the reply to the request that caused the entry, or an error after which it may be sent again
+     */
+    public record Result(Outcome<Wire> answer, Summary summary) {}
+
+    private final Program<C, R, S> program;
+    private final Codecs<C, R> codecs;
+    private final boolean observesSessions;
+    private final NavigableMap<Call, String> refusals = new TreeMap<>();
+    private S machine;
+    private Ledger ledger;
+    private long logIndex;
+    private long wallClockMicros;
+    private long evictions;
+    private long failedQueries;
+    private Optional<Failure> failure = Optional.empty();
+
+    ReplicatedMachine(Program<C, R, S> program, S machine) {
+        this.program = program;
+        this.codecs = program.codecs();
+        this.machine = machine;
+        ledger = new Ledger(program.ledgerSettings());
+        observesSessions = Stream.of(machine.getClass().getMethods())
+                .anyMatch(method -> method.getName().equals("sessionEnded") && method.getDeclaringClass() != Machine.class);
+    }
+
+    public Summary summary() {
+        var counters = ledger.counters;
+        var sessions = ledger.sessions();
+        long nextExpiryNanos = observesSessions && counters.isBinary ? sessions.nextExpiryNanos() : Long.MAX_VALUE;
+        return new Summary(
+                counters.isBinary,
+                counters.group,
+                logIndex,
+                counters.index,
+                ledger.timeNanos(),
+                counters.version,
+                counters.fencingToken,
+                sessions.settings().idleTimeoutNanos(),
+                counters.endedSessions.isEmpty() ? Math.min(ledger.timers().nextDeadlineNanos(), nextExpiryNanos) : 0,
+                ledger.events().lastIndex(),
+                sessions.size(),
+                evictions,
+                ledger.timers().size(),
+                ledger.events().sizeBytes(),
+                failure);
+    }
+
+    // ---- entries
+
+    /** Applies the entry that was committed at {@code index} in {@code term}. An exception is fatal to the replica. */
+    public Result apply(long index, long term, Entry entry, StateQuota quota) {
+        var calls = new Calls<>(machine, codecs, ledger, refusals, quota, index);
+        Outcome<Wire> answer;
+        // Whatever ends this method abnormally leaves a state that must not be stored.
+        failure = Optional.of(new Failure(new Call(index, 0), "the replica has stopped", Optional.empty()));
+        try {
+            answer = perform(index, term, entry, calls);
+            logIndex = index;
+            failure = Optional.empty();
+        } catch (Calls.Halt halt) {
+            failure = Optional.of(halt.failure());
+            answer = Engine.skipped();
+        }
+        return new Result(answer, summary());
+    }
+
+    private Outcome<Wire> perform(long index, long term, Entry entry, Calls<C, R> calls) {
+        var counters = ledger.counters;
+        if (entry.operation() instanceof Entry.Refuse refuse) {
+            counters.lastDecisionIndex = Math.max(counters.lastDecisionIndex, refuse.call().logIndex());
+            counters.refused.headSet(new Call(counters.lastDecisionIndex, 0)).clear();
+            return done();
+        }
+        if (term != entry.term()) {
+            return unavailable("the leader has changed");
+        }
+        requireSameGroup(entry.group());
+        counters.group = entry.group();
+        counters.isBinary |= entry.isBinary();
+        if (!counters.isBinary) {
+            counters.index = index;
+        }
+        wallClockMicros = entry.wallClockMicros();
+        if (entry.operation() instanceof Entry.Lead lead) {
+            restartIfRecovered(lead.logNumber());
+        }
+        if (!counters.endedSessions.isEmpty()) {
+            calls.endSessions(List.copyOf(counters.endedSessions));
+            counters.endedSessions.clear();
+        }
+        var expired = ledger.advanceTo(entry.timeNanos());
+        calls.fireTimers();
+        calls.endSessions(expired);
+        return switch (entry.operation()) {
+            case Entry.Commands batch -> new Outcome.Ok<>(new Wire.Answers(submit(batch, calls)));
+            case Entry.Open() -> open(calls);
+            case Entry.Close(long session) -> {
+                close(session, calls);
+                yield done();
+            }
+            case Entry.Configure settings -> configure(settings, calls);
+            case Entry.Lead lead -> {
+                counters.fencingToken = Math.max(Math.max(counters.fencingToken, term) + 1, wallClockMicros / 1000);
+                yield configure(lead.settings(), calls);
+            }
+            default -> done();
+        };
+    }
+
+    private static Outcome<Wire> done() {
+        return new Outcome.Ok<>(new Wire.Done());
+    }
+
+    private static Outcome<Wire> unavailable(String reason) {
+        return Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, reason));
+    }
+
+    private Outcome<Wire> configure(Entry.Configure settings, Calls<C, R> calls) {
+        program.requireSupported(settings.version());
+        ledger.counters.version = Math.max(ledger.counters.version, settings.version());
+        calls.endSessions(ledger.setSessionTimeout(settings.sessionTimeoutNanos()));
+        return done();
+    }
+
+    private void close(long session, Calls<C, R> calls) {
+        if (ledger.close(session)) {
+            calls.endSessions(List.of(session));
+        }
+    }
+
+    private Outcome<Wire> open(Calls<C, R> calls) {
+        var counters = ledger.counters;
+        // The base keeps a client of a deleted group from continuing somebody else's session in its successor. The time
+        // of day does the same for a group that has gone back to an old copy of itself.
+        long base = counters.group & SESSION_BASE_MASK;
+        long session = base + counters.index;
+        if (counters.isBinary) {
+            session = Math.max(Math.max(session, counters.lastSession) + 1, base + wallClockMicros);
+            if (ledger.sessions().size() >= Ledger.MAX_SESSIONS) {
+                evictions++;
+                close(ledger.sessions().longestIdle().orElseThrow(), calls);
+            }
+        }
+        long timeoutNanos = ledger.sessions().settings().idleTimeoutNanos();
+        return ledger.open(session)
+                ? new Outcome.Ok<>(new Wire.Opened(session, observesSessions ? timeoutNanos / KEEP_ALIVES_PER_TIMEOUT : 0))
+                : unavailable("there is no room for another session (the limit is " + Ledger.MAX_SESSIONS
+                        + "): close clients that are no longer needed");
+    }
+
+    private List<Answer> submit(Entry.Commands batch, Calls<C, R> calls) {
+        var first = batch.first();
+        int count = batch.commands().size();
+        if (count == 0 || (batch.isOrdered() && ledger.sessions().isAhead(first))) {
+            return ledger.keepAlive(first.session())
+                    ? Collections.nCopies(count, new Answer.Postponed(false))
+                    : List.of(new Answer.Expired());
+        }
+        var answers = new ArrayList<Answer>(count);
+        while (answers.size() < count) {
+            int place = answers.size();
+            var request = new SessionRequest(first.session(), first.sequence() + place, first.acknowledged());
+            switch (ledger.apply(request, () -> execute(batch, place, calls))) {
+                case SessionOutcome.Applied<Answer>(var answer) -> answers.add(answer);
+                case SessionOutcome.Repeated<Answer>(var answer) -> answers.add(answer);
+                case SessionOutcome.Expired<Answer>() -> answers.add(new Answer.Expired());
+                case SessionOutcome.Full<Answer> full ->
+                    answers.addAll(Collections.nCopies(count - place, new Answer.Postponed(true)));
+                case SessionOutcome.Forgotten<Answer>() ->
+                    answers.add(new Answer.Rejected(
+                            ErrorCode.CRASH.value(),
+                            "command " + request.sequence() + " has been acknowledged, so its answer is no longer"
+                                    + " stored: use a new sequence number for each new command"));
+            }
+        }
+        return answers;
+    }
+
+    @SuppressWarnings("unchecked") // The leader has decoded the command with this program's codec.
+    private Answer execute(Entry.Commands batch, int place, Calls<C, R> calls) {
+        return switch (batch.commands().get(place)) {
+            case Command.Withheld(int code, var text) -> new Answer.Refused(code, text);
+            case Command.Sent sent when batch.version() > ledger.counters.version -> notActive(batch.version());
+            case Command.Sent(var bytes) -> {
+                C decoded = null;
+                if (place < batch.decoded().length) {
+                    decoded = (C) batch.decoded()[place];
+                    batch.decoded()[place] = null;
+                }
+                yield calls.apply(bytes, decoded, batch.first().session());
+            }
+        };
+    }
+
+    /** The text is that of release 0.2.0, because its length counts against the session. */
+    private Answer notActive(int version) {
+        return Answer.Refused.by(
+                ReplicaProtocol.VERSION_NOT_ACTIVE,
+                "the command needs version " + version + " of the program, but version " + ledger.counters.version
+                        + " is active: upgrade and start every member, or remove those that are gone");
+    }
+
+    private void requireSameGroup(long group) {
+        if (ledger.counters.group != 0 && ledger.counters.group != group) {
+            throw new InvariantViolation("the machine's stored state belongs to another group than the log: delete the"
+                    + " machine's files at this node, or restore the data folder that they were written with");
+        }
+    }
+
+    // ---- lost histories
+
+    private void restartIfRecovered(long logNumber) {
+        var counters = ledger.counters;
+        if (counters.fencingToken != 0 && counters.logNumber != logNumber) {
+            restart(counters.index, ledger.timeNanos(), ledger.timers().toList(), ledger.sessions().ids());
+        }
+        counters.logNumber = logNumber;
+    }
+
+    /**
+     * Begins a new history. The lost one may have given out any number of indexes, but not a million per second.
+     *
+     * @param sessions the sessions that the machine knows of. They end with the next entry, which can be refused if
+     *     the machine fails, whereas a restore cannot.
+     */
+    private void restart(long index, long timeNanos, List<TimerTable.Pending> timers, List<Long> sessions) {
+        var counters = ledger.counters;
+        ledger.restart(
+                Math.max(Math.max(counters.index, index), wallClockMicros) + 1,
+                Math.max(ledger.timeNanos(), timeNanos),
+                timers);
+        counters.endedSessions.addAll(sessions);
+    }
+
+    /** Takes note of the time of day in an entry that the engine applies itself. */
+    public void stamp(Entry entry) {
+        wallClockMicros = entry.wallClockMicros();
+    }
+
+    /** Continues with a machine from a backup. */
+    void restore(S restored, Backup backup) {
+        machine = restored;
+        var counters = ledger.counters;
+        counters.version = Math.max(counters.version, backup.version());
+        counters.fencingToken = Math.max(counters.fencingToken, backup.fencingToken());
+        counters.endedSessions.clear();
+        restart(backup.index(), backup.timeNanos(), backup.timers(), backup.sessions());
+    }
+
+    // ---- failures
+
+    /**
+     * Takes note of the decision to refuse a call, and returns whether the state has to be rolled back for it.
+     *
+     * @throws InvariantViolation if the state includes the call, and a rollback has not removed it
+     */
+    public boolean decide(Entry.Refuse decision) {
+        var call = decision.call();
+        boolean isNew = refusals.putIfAbsent(call, decision.reason()) == null;
+        if (refusals.size() > MAX_REFUSALS) {
+            refusals.pollFirstEntry();
+        }
+        var next = failure.map(Failure::call).orElse(new Call(logIndex + 1, 0));
+        if (call.compareTo(next) > 0 || ledger.counters.hasRefused(call)) {
+            return false;
+        }
+        if (call.compareTo(next) < 0) {
+            if (!isNew) {
+                throw new InvariantViolation("the group has refused a command at index " + call.logIndex()
+                        + " that this node has applied and stored: start this node on an empty data folder");
+            }
+            failure = Optional.of(new Failure(call, "the group has refused a command that was applied here", Optional.empty()));
+        }
+        return true;
+    }
+
+    Optional<String> obstacle() {
+        return failure.map(halt -> "the state machine has halted at index " + halt.call().logIndex() + ", because "
+                + halt.description());
+    }
+
+    // ---- reads
+
+    /** Applies a query. It changes nothing, so whatever it throws is only an error for its client. */
+    public Answer query(C command) {
+        var result = Attempt.of(() -> {
+            if (!machine.isQuery(command)) {
+                return Answer.Refused.by(
+                        ErrorCode.NOT_SUPPORTED,
+                        command.getClass().getSimpleName() + " is not a query: submit it, or override Machine.isQuery");
+            }
+            int version = codecs.declarationsOf(command).version();
+            return version > ledger.counters.version
+                    ? notActive(version)
+                    : Calls.answer(machine, command, new EntryContext<>(ledger, codecs), codecs);
+        });
+        if (result.failure().isEmpty()) {
+            return result.get();
+        }
+        var text = "the query " + command.getClass().getSimpleName() + " has thrown";
+        if (Long.bitCount(++failedQueries) == 1) { // clients must not be able to fill the log
+            log.warn("{}; {} queries have failed so far", text, failedQueries, result.failure().get());
+        }
+        return Answer.Refused.by(ErrorCode.ABORT, text + ": " + result.failure().get());
+    }
+
+    /** Returns the result of a function that reads the machine. */
+    public <T extends @Nullable Object> Indexed<T> read(Function<? super S, ? extends T> reader) {
+        return new Indexed<>(ledger.counters.index, reader.apply(machine));
+    }
+
+    /** Returns the reply to a watch, which may have no events. */
+    public Wire events(String prefix, long after) {
+        var counters = ledger.counters;
+        if (after < counters.restoredIndex) {
+            return EventHistory.refusal(
+                    after,
+                    "the state was restored at index " + counters.restoredIndex
+                            + ". Read the current state and watch from there");
+        }
+        return ledger.events().read(prefix, after, counters.index);
+    }
+
+    /** Returns the reply to a watch in a state that is known to be current. */
+    public Wire currentEvents(String prefix, long after) {
+        long index = ledger.counters.index;
+        return after <= index
+                ? events(prefix, after)
+                : EventHistory.refusal(
+                        after,
+                        "the last command has index " + index
+                                + ". If the group was created anew, read its state and watch from there");
+    }
+
+    /**
+     * Checks a command before it is proposed, while the quota is exceeded.
+     *
+     * @throws RpcError if it must not be proposed
+     */
+    public void admit(C command, StateQuota quota) {
+        quota.admit(command, Calls.growthOf(machine, command));
+    }
+
+    // ---- storage
+
+    S machine() {
+        return machine;
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    /** Continues with a stored state, which must belong to this group. */
+    void replace(S stored, Ledger storedLedger, long index) {
+        program.requireSupported(storedLedger.counters.version);
+        if (storedLedger.counters.group != 0) {
+            requireSameGroup(storedLedger.counters.group);
+        }
+        machine = stored;
+        ledger = storedLedger;
+        logIndex = index;
+        failure = Optional.empty();
+    }
+
+    /**
+     * Starts from nothing with a new machine.
+     *
+     * @throws InvariantViolation if it is not new
+     */
+    @SuppressWarnings("ReferenceEquality") // An equal machine would do.
+    void reset(S initial) {
+        if (initial == machine) {
+            throw new InvariantViolation(obstacle().orElse("") + ". A rollback needs a new machine, but the factory has"
+                    + " returned the same one");
+        }
+        replace(initial, new Ledger(program.ledgerSettings()), 0);
+    }
+}

@@ -1,0 +1,84 @@
+package dev.gyre.replica.thread;
+
+import java.time.Duration;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the completions of futures off the thread of a node or a client, so that their callbacks may block.
+ *
+ * <p>A thread for each would cost more than the command itself. So one virtual thread runs them in order for as long as
+ * that goes quickly. If a callback blocks, every completion that is waiting gets a thread of its own. If it merely
+ * computes for long, a further thread takes over the queue.
+ */
+final class Completions {
+    /** How long completions wait behind a callback that neither returns nor is seen to block. */
+    private static final Duration PATIENCE = Duration.ofMillis(5);
+
+    private final Transport transport;
+    private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
+
+    /** The thread that is responsible for the queue, if there is one. */
+    private final AtomicReference<@Nullable Thread> runner = new AtomicReference<>();
+
+    // These are confined to the transport's thread.
+    private boolean isStartScheduled;
+    private boolean isWatching;
+
+    Completions(Transport transport) {
+        this.transport = transport;
+    }
+
+    /** Adds a completion, on the transport's thread. Those of one turn are handed over together. */
+    void add(Runnable completion) {
+        queue.add(completion);
+        if (!isStartScheduled) {
+            isStartScheduled = true;
+            transport.soon(() -> {
+                isStartScheduled = false;
+                start(false);
+            });
+        }
+    }
+
+    private void start(boolean isOverdue) {
+        var current = runner.get();
+        if (current != null && current.getState() != Thread.State.RUNNABLE && current.getState() != Thread.State.NEW) {
+            runner.compareAndSet(current, null);
+            runEachAlone();
+        } else if ((current == null || isOverdue) && !queue.isEmpty()) {
+            var next = Thread.ofVirtual().name("gyre-completions").unstarted(this::run);
+            runner.set(next);
+            next.start();
+        }
+        if (!isWatching && !queue.isEmpty()) {
+            isWatching = true;
+            var head = queue.peek();
+            transport.after(PATIENCE, () -> {
+                isWatching = false;
+                start(head != null && head.equals(queue.peek()));
+            });
+        }
+    }
+
+    private void run() {
+        var self = Thread.currentThread();
+        while (self.equals(runner.get())) {
+            var completion = queue.poll();
+            if (completion != null) {
+                completion.run();
+            } else if (!runner.compareAndSet(self, null) || queue.isEmpty() || !runner.compareAndSet(null, self)) {
+                return;
+            }
+        }
+    }
+
+    /** Starts a thread for each waiting completion. Any thread may call this. */
+    void runEachAlone() {
+        for (var completion = queue.poll(); completion != null; completion = queue.poll()) {
+            Thread.startVirtualThread(completion);
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.gyre.replica.wire;
+
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.gyre.core.Requires;
+import dev.gyre.core.Role;
+import dev.gyre.core.codec.CompactForm;
+import dev.gyre.core.loop.Envelope;
+import dev.gyre.raft.engine.Control;
+import dev.gyre.raft.session.SessionRequest;
+import dev.gyre.replica.ReplicaProtocol;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The messages between Java clients and members, and among members. Any member serves every request, and forwards to
+ * the leader what it has to. All requests of clients can safely be repeated, at any member.
+ */
+@Requires(Role.MEMBER)
+public sealed interface Wire extends Envelope {
+    /** The name under which requests address the main group of a node. */
+    String MAIN = "";
+
+    /** A message that expects a reply. */
+    sealed interface Request extends Wire {
+        /** Returns the name of the group that is to serve it. */
+        String group();
+    }
+
+    /** Opens a session. The reply is an {@link Opened}. */
+    @Requires(Role.WRITE)
+    @JsonTypeName("replica_open")
+    record Open(String group) implements Request {}
+
+    /** @param keepAliveNanos how often the client has to use the session, or 0 if the machine ignores its end */
+    @JsonTypeName("replica_opened")
+    record Opened(long session, long keepAliveNanos) implements Wire {}
+
+    /** Closes a session. The reply is a {@link Done}. */
+    @Requires(Role.WRITE)
+    @JsonTypeName("replica_close")
+    record Close(String group, long session) implements Request {}
+
+    /** Confirms a request that has no result. */
+    @JsonTypeName("replica_done")
+    record Done() implements Wire {}
+
+    /**
+     * Applies consecutive commands of a session. The reply is an {@link Answers} with one answer each. A request without
+     * commands keeps the session alive, and gets an answer only if that has ended.
+     *
+     * @param first the number of the first command
+     * @param acknowledged the number up to which the client needs no answers, and will send no retries
+     * @param isOrdered whether a command has to wait for its predecessor
+     */
+    @Requires(Role.READ) // each command has a role of its own
+    @JsonTypeName("replica_submit")
+    @CompactForm.Of(Forms.OfSubmit.class)
+    record Submit(String group, long session, long first, long acknowledged, boolean isOrdered, List<Command> commands)
+            implements Request {
+        /** Checks the numbers, which would otherwise stop every replica when the entry is applied. */
+        public Submit {
+            var unused = new SessionRequest(session, first, acknowledged);
+            if (commands.size() > ReplicaProtocol.WINDOW || first > Long.MAX_VALUE - commands.size()) {
+                throw new IllegalArgumentException(
+                        "a request may have at most " + ReplicaProtocol.WINDOW + " commands, numbered below 2^63");
+            }
+        }
+
+        /** Returns this request with other commands in the same places. */
+        public Submit with(List<Command> others) {
+            return new Submit(group, session, first, acknowledged, isOrdered, others);
+        }
+    }
+
+    /** Applies a query. The reply is an {@link Answers} with one answer. */
+    @Requires(Role.READ)
+    @JsonTypeName("replica_query")
+    @CompactForm.Of(Forms.OfQuery.class)
+    @SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
+    record Query(String group, byte[] command) implements Request {}
+
+    /** The answers to commands, in their order. */
+    @JsonTypeName("replica_answers")
+    @CompactForm.Of(Forms.OfAnswers.class)
+    record Answers(List<Answer> answers) implements Wire {
+        public static Answers of(Answer answer) {
+            return new Answers(List.of(answer));
+        }
+    }
+
+    /** Works like {@link ReplicaProtocol.Watch}. The reply is an {@link Events}, or an {@link Answers} that refuses. */
+    @Requires(Role.READ)
+    @JsonTypeName("replica_watch")
+    record Watch(String group, String prefix, OptionalLong after) implements Request {}
+
+    /** The next events of a watch, which are complete up to {@code index}. */
+    @JsonTypeName("replica_events")
+    @CompactForm.Of(Forms.OfEvents.class)
+    record Events(long index, List<Notice> events) implements Wire {}
+
+    /** Carries a message of the public protocol to a group. The reply is one of that protocol, without an envelope. */
+    @Requires(Role.READ) // the request has a role of its own
+    @JsonTypeName("in_group")
+    record InGroup(String group, ReplicaProtocol request) implements Wire {}
+
+    /** Asks a member about its machine. The reply is a {@link Report}. */
+    @JsonTypeName("replica_probe")
+    record Probe(String group) implements Request {}
+
+    /**
+     * The state of a member's machine.
+     *
+     * @param version the program version that the member announces
+     * @param logIndex the last entry that it has applied completely
+     * @param haltedAt the call that has failed, if one has
+     * @param isUnacknowledged whether this process has proposed that entry, and so knows that no client has a reply
+     */
+    @JsonTypeName("replica_report")
+    record Report(int version, long logIndex, Optional<Call> haltedAt, boolean isUnacknowledged) implements Wire {}
+
+    /** Asks the leader to put a step of a restore into the log. The reply is a {@link StepOk}. */
+    @JsonTypeName("replica_step")
+    record Step(String group, Control control) implements Request {}
+
+    /** The result of a step of a restore. */
+    @JsonTypeName("replica_step_ok")
+    record StepOk(Control.Result result) implements Wire {}
+
+    /** Passes an operator's decision to refuse the failed call in an entry to the leader. The reply is a {@link Done}. */
+    @JsonTypeName("replica_refuse")
+    record Refuse(String group, long logIndex) implements Request {}
+}
