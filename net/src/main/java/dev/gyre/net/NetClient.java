@@ -1,6 +1,7 @@
 package dev.gyre.net;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.security.ClientCredentials;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * A client of a service that runs on one or more nodes. It finds a node that can serve, and fails over to another when
@@ -202,6 +204,18 @@ public final class NetClient<M> implements AutoCloseable {
      */
     public CompletableFuture<Outcome<M>> ask(M request, Duration timeout) {
         return dispatcher.start(request, timeout, true);
+    }
+
+    /**
+     * Returns the thread on which this client completes its futures, except those that are complete when they are
+     * returned. Its tasks must not block. It rejects tasks once the client is closed, and only {@link #close} may shut
+     * it down.
+     *
+     * @hidden
+     */
+    @Internal
+    public ScheduledExecutorService eventLoop() {
+        return dispatcher.eventLoop();
     }
 
     /**

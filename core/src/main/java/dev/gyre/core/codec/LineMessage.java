@@ -1,13 +1,14 @@
 package dev.gyre.core.codec;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that was read from a JSON line. The reader thread creates it, and it does not change after it is passed to
- * the node's thread.
+ * A message that was read from a JSON line or a client's frame. The reader thread creates it, and it does not change
+ * after it is passed to the node's thread.
  */
 public final class LineMessage implements IncomingMessage {
     private final IncomingHeader envelope;
@@ -16,6 +17,7 @@ public final class LineMessage implements IncomingMessage {
     private @Nullable Object bound;
     private @Nullable MalformedPayload bindFailure;
     private byte[] body = {};
+    private boolean isCompact;
 
     /** @param isTrusted whether it comes from another node, so that the limits for clients do not apply */
     LineMessage(IncomingHeader envelope, boolean isTrusted) {
@@ -38,15 +40,49 @@ public final class LineMessage implements IncomingMessage {
             byte[] body,
             long number,
             @Nullable PayloadTypes<?> types) {
-        var header = new IncomingHeader(
-                number, src, dest, type, OptionalLong.of(msgId), OptionalLong.empty(), 0, body.length);
-        var message = new LineMessage(header, false);
+        var message = withoutBody(src, dest, type, msgId, body.length, number);
         if (types != null) {
             message.bind(body, types);
         } else {
             message.body = body;
         }
         return message;
+    }
+
+    /**
+     * Works like {@link #ofRequest} for a request in its {@link CompactForm}.
+     *
+     * @param body the bytes of the form, to which the message does not refer afterwards
+     */
+    public static LineMessage ofCompactRequest(
+            String src,
+            String dest,
+            String type,
+            long msgId,
+            ByteBuffer body,
+            long number,
+            @Nullable PayloadTypes<?> types) {
+        var message = withoutBody(src, dest, type, msgId, body.remaining(), number);
+        message.isCompact = true;
+        message.boundTypes = types;
+        if (types == null) {
+            message.body = new byte[body.remaining()];
+            body.get(message.body);
+            return message;
+        }
+        try {
+            message.bound = types.readClientForm(type, body);
+        } catch (MalformedPayload e) {
+            message.bindFailure = e;
+        }
+        return message;
+    }
+
+    private static LineMessage withoutBody(
+            String src, String dest, String type, long msgId, int bodyBytes, long number) {
+        return new LineMessage(
+                new IncomingHeader(number, src, dest, type, OptionalLong.of(msgId), OptionalLong.empty(), 0, bodyBytes),
+                false);
     }
 
     private <M> M read(PayloadTypes<M> types, byte[] json, int from) throws MalformedPayload {
@@ -78,7 +114,7 @@ public final class LineMessage implements IncomingMessage {
         body = Arrays.copyOfRange(line, envelope.bodyFrom(), envelope.bodyFrom() + envelope.bodyLength());
     }
 
-    /** Returns the length of the JSON body in bytes. */
+    /** Returns the length of the body in bytes. */
     public int bodyBytes() {
         return envelope.bodyLength();
     }
@@ -91,7 +127,7 @@ public final class LineMessage implements IncomingMessage {
         if (bound != null && types == boundTypes) {
             return types.protocol().cast(bound);
         }
-        return read(types, body, 0);
+        return isCompact ? types.readClientForm(type(), ByteBuffer.wrap(body)) : read(types, body, 0);
     }
 
     @Override

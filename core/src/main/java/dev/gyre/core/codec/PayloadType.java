@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.util.NameTransformer;
 import dev.gyre.core.Role;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -76,6 +77,33 @@ public final class PayloadType<M> {
     /** Returns the compact form that the record declares, or null if it has none. */
     public @Nullable CompactForm<Object> compactForm() {
         return compactForm;
+    }
+
+    /** Returns the compact form if it {@linkplain CompactForm#isForClients is for clients} and fits a payload, or null. */
+    public @Nullable CompactForm<Object> clientFormFor(Object payload) {
+        return compactForm != null && compactForm.isForClients() && compactForm.fits(payload) ? compactForm : null;
+    }
+
+    /**
+     * Parses the remaining bytes of a buffer as the compact form of this record on a client's connection.
+     *
+     * @throws MalformedPayload if the record has no such form, or the bytes are not exactly one message
+     */
+    public M readClientForm(ByteBuffer bytes) throws MalformedPayload {
+        if (compactForm == null || !compactForm.isForClients()) {
+            throw new MalformedPayload("the body of a \"" + name + "\" message must be JSON, but was binary");
+        }
+        M payload;
+        try {
+            payload = payloadClass.cast(compactForm.read(bytes));
+        } catch (RuntimeException e) {
+            throw new MalformedPayload("the binary body of a \"" + name + "\" message is invalid: " + e);
+        }
+        if (bytes.hasRemaining()) {
+            throw new MalformedPayload(
+                    "the binary body of a \"" + name + "\" message has " + bytes.remaining() + " bytes too many");
+        }
+        return payload;
     }
 
     /** Returns the description for the fast path, if the record is flat. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -208,6 +209,11 @@ public final class PayloadTypes<M> {
         } catch (IOException e) {
             throw new MalformedPayload("invalid \"" + type + "\": " + TrustedJson.explain(e));
         }
+    }
+
+    /** Reads a payload in its {@linkplain PayloadType#readClientForm compact form for clients}. */
+    public M readClientForm(String type, ByteBuffer bytes) throws MalformedPayload {
+        return require(type).readClientForm(bytes);
     }
 
     private PayloadType<? extends M> require(String type) throws MalformedPayload {

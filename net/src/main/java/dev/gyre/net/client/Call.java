@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of one request, from its first attempt to its outcome. For the client's event loop. */
 final class Call<M> {
     private final CompletableFuture<Outcome<M>> result = new CompletableFuture<>();
-    private final String type;
-    private final byte[] json;
+    private final RequestBody body;
     private final Duration timeout;
     private final boolean isRepeatable;
     private final List<Attempt> open = new ArrayList<>(1);
@@ -34,10 +33,9 @@ final class Call<M> {
 
     private boolean isFinished;
 
-    Call(String type, byte[] json, boolean isRepeatable, Duration timeout, Duration attemptTimeout) {
-        this.type = type;
+    Call(RequestBody body, boolean isRepeatable, Duration timeout, Duration attemptTimeout) {
+        this.body = body;
         this.timeout = timeout;
-        this.json = json;
         this.isRepeatable = isRepeatable;
         this.attemptTimeout = attemptTimeout;
     }
@@ -68,13 +66,8 @@ final class Call<M> {
         return timeout;
     }
 
-    String type() {
-        return type;
-    }
-
-    /** Returns the request as a JSON object without {@code msg_id}. */
-    byte[] json() {
-        return json;
+    RequestBody body() {
+        return body;
     }
 
     boolean isRepeatable() {
@@ -132,6 +125,11 @@ final class Call<M> {
     boolean mayRedirectImmediately() {
         wasRedirectedImmediately = !wasRedirectedImmediately;
         return wasRedirectedImmediately;
+    }
+
+    /** Returns the outcome of a call whose next attempt cannot be made because of a definite error. */
+    Outcome<M> outcomeAfter(RpcError error) {
+        return doubt != null || !open.isEmpty() ? new Outcome.Unknown<>(error) : Outcome.of(error);
     }
 
     /**

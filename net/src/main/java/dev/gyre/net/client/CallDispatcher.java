@@ -6,18 +6,16 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
-import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetClientOptions;
 import dev.gyre.net.channel.HostResolver;
 import dev.gyre.net.client.NodeConnection.Attempt;
-import dev.gyre.net.gateway.ClientProtocol;
+import dev.gyre.net.gateway.ClientFrame;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,7 +44,7 @@ import java.util.regex.Pattern;
  * <p>New calls reach the event loop through a queue. One task takes all that have accumulated there, and they leave in
  * one write, so the cost of a wake-up and of a system call is shared whenever there is load.
  *
- * <p>{@link #start} and {@link #close} may be called from any thread. Everything else runs on the client's event loop.
+ * <p>The public methods may be called from any thread. Everything else runs on the client's event loop.
  *
  * @param <M> the payloads of requests and replies
  */
@@ -117,19 +116,17 @@ public final class CallDispatcher<M> implements AutoCloseable {
         if (!timeout.isPositive()) {
             throw new IllegalArgumentException("the timeout of a call must be positive, but was " + timeout);
         }
-        var type = types.of(request).name();
-        var json = serialize(request);
-        if (json.length + NodeConnection.MAX_ID_BYTES > ClientProtocol.MAX_LINE_BYTES) {
-            return failed(
-                    ErrorCode.MALFORMED_REQUEST,
-                    "the \"" + type + "\" request is too large: it has " + json.length
-                            + " bytes as JSON, and a node accepts lines of at most " + ClientProtocol.MAX_LINE_BYTES);
+        RequestBody body;
+        try {
+            body = new RequestBody(types.of(request), request);
+        } catch (RpcError tooLarge) {
+            return failed(tooLarge.code(), tooLarge.text());
         }
         if (unfinishedCount.incrementAndGet() > MAX_CALLS) {
             unfinishedCount.decrementAndGet();
             return failed(ErrorCode.TEMPORARILY_UNAVAILABLE, MAX_CALLS + " calls of this client are already waiting");
         }
-        var call = new Call<M>(type, json, isRepeatable, timeout, firstAttemptTimeout(timeout));
+        var call = new Call<M>(body, isRepeatable, timeout, firstAttemptTimeout(timeout));
         submitted.add(call);
         // If the client is still open now, the task that closes it will find the call.
         if (isClosed.get() && submitted.remove(call)) {
@@ -146,20 +143,15 @@ public final class CallDispatcher<M> implements AutoCloseable {
         return call.result();
     }
 
+    /** Returns the thread that completes the calls. */
+    public ScheduledExecutorService eventLoop() {
+        return loop;
+    }
+
     /** Leaves time for a second attempt. */
     private Duration firstAttemptTimeout(Duration timeout) {
         long half = TimeUnit.NANOSECONDS.convert(timeout) / 2 + 1; // saturates, unlike toNanos
         return half < attemptTimeout.toNanos() ? Duration.ofNanos(half) : attemptTimeout;
-    }
-
-    private byte[] serialize(M request) {
-        var type = types.of(request);
-        try {
-            return TrustedJson.writeBody(type, request);
-        } catch (IOException e) {
-            throw new IllegalArgumentException(
-                    "the \"" + type.name() + "\" request cannot be serialized: " + TrustedJson.explain(e), e);
-        }
     }
 
     /** Takes the new calls. None of them finishes meanwhile, so there are at most {@link #MAX_CALLS}. */
@@ -205,8 +197,13 @@ public final class CallDispatcher<M> implements AutoCloseable {
     }
 
     private void send(Call<M> call, NodeConnection connection) {
-        var attempt = connection.send(call.type(), call.json(), new AttemptEvents(call));
-        call.sent(attempt, call.isRepeatable() ? startAttemptTimer(call, attempt) : null);
+        try {
+            var attempt = connection.send(call.body(), new AttemptEvents(call));
+            call.sent(attempt, call.isRepeatable() ? startAttemptTimer(call, attempt) : null);
+        } catch (RpcError unwritable) {
+            // Deferred, because a callback that repeats the request would keep takeSubmitted from returning.
+            loop.execute(() -> finish(call, call.outcomeAfter(unwritable)));
+        }
     }
 
     private LazyTimers.Timer startAttemptTimer(Call<M> call, Attempt attempt) {
@@ -277,8 +274,7 @@ public final class CallDispatcher<M> implements AutoCloseable {
         @Override
         public void credentialsRejected(RpcError error) {
             for (var call : List.copyOf(unsent)) {
-                boolean mayHaveHappened = call.outcomeWithoutReply(error.text()) instanceof Outcome.Unknown;
-                finish(call, mayHaveHappened ? new Outcome.Unknown<>(error) : Outcome.of(error));
+                finish(call, call.outcomeAfter(error));
             }
         }
     }
@@ -302,10 +298,10 @@ public final class CallDispatcher<M> implements AutoCloseable {
         }
 
         @Override
-        public void replied(Attempt attempt, String type, byte[] body) {
+        public void replied(Attempt attempt, ClientFrame reply) {
             Outcome<M> outcome;
             try {
-                outcome = parse(type, body);
+                outcome = parse(reply);
             } catch (MalformedPayload | IllegalArgumentException e) {
                 var error = new RpcError(ErrorCode.CRASH, "the reply is unreadable: " + e.getMessage());
                 finish(call, new Outcome.Unknown<>(error));
@@ -324,10 +320,15 @@ public final class CallDispatcher<M> implements AutoCloseable {
             }
         }
 
-        private Outcome<M> parse(String type, byte[] body) throws MalformedPayload {
+        private Outcome<M> parse(ClientFrame reply) throws MalformedPayload {
+            var type = reply.type();
+            if (reply.isCompact()) {
+                return new Outcome.Ok<>(types.readClientForm(type, reply.compactBody()));
+            }
+            var json = reply.jsonBody();
             return type.equals(ErrorBody.TYPE)
-                    ? Outcome.of(ErrorBody.TYPES.readTrusted(type, body).toError())
-                    : new Outcome.Ok<>(types.readTrusted(type, body));
+                    ? Outcome.of(ErrorBody.TYPES.readTrusted(type, json).toError())
+                    : new Outcome.Ok<>(types.readTrusted(type, json));
         }
 
         private void inDoubt(Attempt attempt, RpcError error) {

@@ -16,6 +16,7 @@ import dev.gyre.net.gateway.HostRequest;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -51,15 +52,14 @@ import org.jspecify.annotations.Nullable;
  * lines. Either way they are collected in a batch, which is written when the event loop has run its current tasks.
  */
 final class NodeConnection {
-
-    /** The most that {@link #send} adds to the JSON of a request. */
-    static final int MAX_ID_BYTES = idField(Long.MAX_VALUE).length;
-
     /** How long a node counts as responsive. A busy client never probes, and an idle one can afford the round trip. */
     private static final long RESPONSIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A batch of this size is written immediately, so that the node can start on it. */
     private static final int FULL_BATCH_BYTES = 1 << 16;
+
+    /** A batch exceeds {@link #FULL_BATCH_BYTES} by its last request, which may be large. */
+    private static final int MAX_INITIAL_CAPACITY = 1 << 20;
 
     /** One transmission of a request. It is open until it is answered or abandoned, or its connection closes. */
     record Attempt(NodeConnection connection, long msgId) {}
@@ -88,8 +88,8 @@ final class NodeConnection {
         /** Returns whether the request can be sent again, so that a silent connection may be given up. */
         boolean isRepeatable();
 
-        /** A reply has arrived, with a JSON object as its body. */
-        void replied(Attempt attempt, String type, byte[] body);
+        /** A reply has arrived, which is valid only during this call. */
+        void replied(Attempt attempt, ClientFrame reply);
 
         /** The connection has closed before the reply arrived. */
         void lost(Attempt attempt, String reason);
@@ -118,7 +118,9 @@ final class NodeConnection {
     /** The initial capacity of the next batch, which is likely to be as large. */
     private int lastBatchBytes;
 
-    private boolean usesFrames;
+    /** The newest version of {@link ClientFrame} that the node reads, or 0 if it reads only lines. */
+    private int frameVersion;
+
     private long lastId;
     private long authenticationId = -1;
     private long probeId = -1;
@@ -190,7 +192,7 @@ final class NodeConnection {
         var created = connecting.channel();
         channel = created;
         isPingUnknown = false;
-        usesFrames = false;
+        frameVersion = 0;
         connecting.addListener((ChannelFuture connected) -> {
             if (connected.isSuccess()) {
                 config.credentials().token().ifPresent(token -> authenticate(created, token));
@@ -234,31 +236,21 @@ final class NodeConnection {
         Channels.send(to, (message + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    private static byte[] idField(long msgId) {
-        return ("{\"msg_id\":" + msgId + ",").getBytes(StandardCharsets.US_ASCII);
-    }
-
     /**
      * Sends a request to a node that {@link #isResponsive}.
      *
-     * @param json a JSON object without {@code msg_id}
+     * @throws RpcError if the request is too large or cannot be serialized; nothing is sent then
      */
-    Attempt send(String type, byte[] json, ReplyHandler handler) {
+    Attempt send(RequestBody request, ReplyHandler handler) {
         var attempt = new Attempt(this, ++lastId);
-        open.put(attempt.msgId(), handler);
         var out = batch;
         if (out == null) {
             out = Channels.ALLOCATOR.ioBuffer(lastBatchBytes);
             batch = out;
             config.loop().execute(this::flush);
         }
-        if (usesFrames && ClientFrame.supports(type)) {
-            new ClientFrame(attempt.msgId(), type, json).writeTo(out);
-        } else {
-            out.writeBytes(idField(attempt.msgId()))
-                    .writeBytes(json, 1, json.length - 1)
-                    .writeByte('\n');
-        }
+        request.writeTo(out, attempt.msgId(), frameVersion);
+        open.put(attempt.msgId(), handler);
         if (out.readableBytes() >= FULL_BATCH_BYTES) {
             flush();
         }
@@ -269,7 +261,7 @@ final class NodeConnection {
         var full = batch;
         if (full != null) {
             batch = null;
-            lastBatchBytes = Math.min(full.readableBytes(), 2 * FULL_BATCH_BYTES);
+            lastBatchBytes = Math.min(full.readableBytes(), MAX_INITIAL_CAPACITY);
             Channels.send(Objects.requireNonNull(channel), full);
         }
     }
@@ -348,17 +340,19 @@ final class NodeConnection {
         }
         nodeId = message.path("src").asText(nodeId);
         isPingUnknown |= id == probeId && code == ErrorCode.NOT_SUPPORTED.value();
-        usesFrames |= id == probeId && body.path(ClientProtocol.FRAMES_FIELD).asInt() >= ClientFrame.VERSION;
-        receive(id, type, TrustedJson.write(body));
+        if (id == probeId) {
+            frameVersion = Math.max(frameVersion, body.path(ClientProtocol.FRAMES_FIELD).asInt());
+        }
+        receive(new ClientFrame(id, type, Unpooled.wrappedBuffer(TrustedJson.write(body))));
     }
 
-    private void receive(long id, String type, byte[] body) {
+    private void receive(ClientFrame reply) {
         hasAnswered = true;
         heardNanos = System.nanoTime();
-        var handler = open.remove(id);
+        var handler = open.remove(reply.id());
         boolean wasProbing = endProbe();
         if (handler != null) {
-            handler.replied(new Attempt(this, id), type, body);
+            handler.replied(new Attempt(this, reply.id()), reply);
         }
         if (isRetired) {
             retire();
@@ -393,7 +387,7 @@ final class NodeConnection {
 
         @Override
         protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf in) throws Exception {
-            return usesFrames && ClientFrame.isNext(in) ? ClientFrame.read(in) : super.decode(context, in);
+            return frameVersion > 0 && ClientFrame.isNext(in) ? ClientFrame.read(in) : super.decode(context, in);
         }
     }
 
@@ -404,7 +398,7 @@ final class NodeConnection {
                 return;
             }
             if (reply instanceof ClientFrame frame) {
-                receive(frame.id(), frame.type(), frame.body());
+                receive(frame);
                 return;
             }
             try {

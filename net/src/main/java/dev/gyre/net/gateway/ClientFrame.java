@@ -1,7 +1,13 @@
 package dev.gyre.net.gateway;
 
+import dev.gyre.core.codec.CompactForm;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufOutputStream;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.DefaultByteBufHolder;
 import io.netty.handler.codec.CorruptedFrameException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -12,25 +18,62 @@ import org.jspecify.annotations.Nullable;
  *     length  4 bytes: the size of everything that follows
  *     id      8 bytes: the msg_id of a request, or the in_reply_to of a reply
  *     type    1 byte for its length, then its name in UTF-8
- *     body    the rest: a JSON object
+ *     body    the rest: a JSON object or, since version 2, a zero byte and a {@link CompactForm}
  * </pre>
  *
- * <p>The receiver finds the end, the id and the type without scanning for them. The body stays JSON, so a request has
- * the same limits and errors in a frame as in a line.
+ * <p>The receiver finds the end, the id and the type without scanning for them. A request has the same limits and
+ * errors in a frame as in a line. A frame that has been read refers to the input buffer, and must be released.
  *
  * <p>A frame is shorter than 16 MiB, so its first byte is zero, which no line begins with. Frames and lines can
  * therefore alternate on a connection, and neither side has to agree on a point at which to switch.
  */
-@SuppressWarnings("ArrayRecordComponent") // never changed or compared
-public record ClientFrame(long id, String type, byte[] body) {
+public final class ClientFrame extends DefaultByteBufHolder {
     /** The version of this format, as a node announces it in the answer to a ping. */
-    public static final int VERSION = 1;
+    public static final int VERSION = 2;
+
+    /** The first version in which a body may be a compact form. */
+    public static final int COMPACT_SINCE = 2;
 
     /** The size of the fields that precede the name of the type. */
     public static final int HEADER_BYTES = Integer.BYTES + Long.BYTES + 1;
 
     /** A name of this length has at most 255 bytes. Messages with longer names are sent as lines. */
     private static final int MAX_TYPE_CHARS = 85;
+
+    private static final byte COMPACT = 0;
+
+    private final long id;
+    private final String type;
+
+    /** Creates a frame that takes ownership of a body, which must not be empty. */
+    public ClientFrame(long id, String type, ByteBuf body) {
+        super(body);
+        this.id = id;
+        this.type = type;
+    }
+
+    public long id() {
+        return id;
+    }
+
+    public String type() {
+        return type;
+    }
+
+    /** Returns whether the body is a compact form rather than JSON. */
+    public boolean isCompact() {
+        return content().getByte(content().readerIndex()) == COMPACT;
+    }
+
+    /** Returns a view of the compact form, which is valid until this frame is released. */
+    public ByteBuffer compactBody() {
+        return content().nioBuffer(content().readerIndex() + 1, content().readableBytes() - 1);
+    }
+
+    /** Returns a copy of a body that is JSON. */
+    public byte[] jsonBody() {
+        return ByteBufUtil.getBytes(content());
+    }
 
     /** Returns whether messages of this type can be sent as frames. */
     public static boolean supports(String type) {
@@ -56,7 +99,7 @@ public record ClientFrame(long id, String type, byte[] body) {
     /**
      * Reads the next frame, or returns null if it has not arrived completely.
      *
-     * @throws CorruptedFrameException if the frame has no body that begins like a JSON object
+     * @throws CorruptedFrameException if the frame has no body that begins like a JSON object or a compact form
      */
     public static @Nullable ClientFrame read(ByteBuf in) {
         if (in.readableBytes() < HEADER_BYTES) {
@@ -71,21 +114,50 @@ public record ClientFrame(long id, String type, byte[] body) {
         }
         long id = in.skipBytes(Integer.BYTES).readLong();
         var type = new byte[in.readUnsignedByte()];
-        var body = new byte[bodyBytes];
-        in.readBytes(type).readBytes(body);
-        if (body[0] != '{') {
-            throw new CorruptedFrameException("the body of a frame is not a JSON object");
+        byte first = in.readBytes(type).getByte(in.readerIndex());
+        if (first != '{' && first != COMPACT) {
+            throw new CorruptedFrameException("the body of a frame is neither a JSON object nor a compact form");
         }
-        return new ClientFrame(id, new String(type, StandardCharsets.UTF_8), body);
+        return new ClientFrame(id, new String(type, StandardCharsets.UTF_8), in.readRetainedSlice(bodyBytes));
     }
 
-    /** Appends this frame. Its type must be {@linkplain #supports supported}, and its body within the limit of a line. */
-    public void writeTo(ByteBuf out) {
+    /** Appends a frame. Its type must be {@linkplain #supports supported}, and its body within the limit of a line. */
+    public static void writeJson(ByteBuf out, long id, String type, byte[] json) {
+        writeHeader(out, id, type, json.length);
+        out.writeBytes(json);
+    }
+
+    /**
+     * Appends a frame whose body is a compact form, unless that body exceeds the limit of a line. The type must be
+     * {@linkplain #supports supported}.
+     *
+     * @return the size of the body, whether or not the frame was appended
+     * @throws IllegalArgumentException if the form cannot write the payload; nothing is appended then
+     */
+    public static int writeCompact(ByteBuf out, long id, String type, CompactForm<Object> form, Object payload) {
+        int start = out.writerIndex();
+        writeHeader(out, id, type, 0);
+        int bodyStart = out.writerIndex();
+        try {
+            form.write(payload, new ByteBufOutputStream(out.writeByte(COMPACT)));
+        } catch (IOException | RuntimeException e) {
+            out.writerIndex(start);
+            throw new IllegalArgumentException("a \"" + type + "\" message cannot be serialized: " + e, e);
+        }
+        int bodyBytes = out.writerIndex() - bodyStart;
+        if (bodyBytes > ClientProtocol.MAX_LINE_BYTES) {
+            out.writerIndex(start);
+        } else {
+            out.setInt(start, out.getInt(start) + bodyBytes);
+        }
+        return bodyBytes;
+    }
+
+    private static void writeHeader(ByteBuf out, long id, String type, int bodyBytes) {
         var name = type.getBytes(StandardCharsets.UTF_8);
-        out.writeInt(HEADER_BYTES - Integer.BYTES + name.length + body.length)
+        out.writeInt(HEADER_BYTES - Integer.BYTES + name.length + bodyBytes)
                 .writeLong(id)
                 .writeByte(name.length)
-                .writeBytes(name)
-                .writeBytes(body);
+                .writeBytes(name);
     }
 }

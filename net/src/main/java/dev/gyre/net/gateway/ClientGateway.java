@@ -89,8 +89,11 @@ public final class ClientGateway {
     /** Parses the frame of a trusted client. */
     LineMessage read(ClientFrame frame, long number) {
         var type = frame.type();
-        return LineMessage.ofRequest(
-                ClientId.DEFAULT_NAME, nodeId, type, frame.id(), frame.body(), number, inbox.protocolOf(type));
+        var src = ClientId.DEFAULT_NAME;
+        var types = inbox.protocolOf(type);
+        return frame.isCompact()
+                ? LineMessage.ofCompactRequest(src, nodeId, type, frame.id(), frame.compactBody(), number, types)
+                : LineMessage.ofRequest(src, nodeId, type, frame.id(), frame.jsonBody(), number, types);
     }
 
     /** Passes a message to the node, and returns the error for the client if the inbox refuses it. */

@@ -185,11 +185,11 @@ final class ClientHandler extends SimpleChannelInboundHandler<Object> implements
 
     /** Reads a frame, which only a client that has been admitted can send. */
     private void read(ClientFrame frame) {
-        replies.useFrames();
+        replies.received(frame);
         if (rejection != null) {
             sendError(ClientId.DEFAULT_NAME, OptionalLong.of(frame.id()), rejection);
         } else {
-            request(gateway.read(frame, lineNumber), frame.body().length);
+            request(gateway.read(frame, lineNumber), frame.content().readableBytes());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.net.gateway;
 
+import dev.gyre.core.codec.CompactForm;
 import dev.gyre.net.channel.SendQueue;
 import java.util.concurrent.TimeUnit;
 
@@ -9,6 +10,7 @@ public abstract class ClientQueue extends SendQueue {
     private static final long REDIRECT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private volatile boolean usesFrames;
+    private volatile boolean usesCompactForms;
     private long nextRedirectNanos = System.nanoTime();
 
     protected ClientQueue() {
@@ -29,20 +31,41 @@ public abstract class ClientQueue extends SendQueue {
     }
 
     /** Appends a reply to the batch of a client that {@link #usesFrames}. For the node's thread. */
-    final void append(ClientFrame reply) {
-        reply.writeTo(batch());
+    final void appendFrame(long inReplyTo, String type, byte[] json) {
+        ClientFrame.writeJson(batch(), inReplyTo, type, json);
         count(true);
+    }
+
+    /**
+     * Appends a reply to the batch of a client that {@link #usesCompactForms}, unless it is too large. For the node's
+     * thread.
+     *
+     * @return the size of the body, whether or not the reply was appended
+     */
+    final int appendFrame(long inReplyTo, String type, CompactForm<Object> form, Object payload) {
+        int bytes = ClientFrame.writeCompact(batch(), inReplyTo, type, form, payload);
+        if (bytes <= ClientProtocol.MAX_LINE_BYTES) {
+            count(true);
+        }
+        return bytes;
     }
 
     void count(boolean isReply) {
         countMessage();
     }
 
-    /** Records that the client has sent a frame, and so can read them. */
-    final void useFrames() {
+    /** Records that the client has sent a frame, and so can read frames of the same kind. */
+    final void received(ClientFrame frame) {
         if (!usesFrames) {
             usesFrames = true;
         }
+        if (!usesCompactForms && frame.isCompact()) {
+            usesCompactForms = true;
+        }
+    }
+
+    final boolean usesCompactForms() {
+        return usesCompactForms;
     }
 
     final boolean usesFrames() {

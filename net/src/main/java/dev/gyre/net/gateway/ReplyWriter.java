@@ -45,11 +45,9 @@ public final class ReplyWriter {
         var type = types.of(payload);
         boolean isPlainReply = inReplyTo.isPresent() && msgId.isEmpty();
         if (queue != null && queue.usesFrames() && isPlainReply && ClientFrame.supports(type.name())) {
-            var body = bodyOf(type, payload);
-            if (body.length <= queue.maxMessageBytes()) {
-                queue.append(new ClientFrame(inReplyTo.getAsLong(), type.name(), body));
-            } else {
-                refuseTooLarge(queue, client, inReplyTo, type, body.length);
+            int bytes = appendFrame(queue, inReplyTo.getAsLong(), type, payload);
+            if (bytes > ClientProtocol.MAX_LINE_BYTES) {
+                refuseTooLarge(queue, client, inReplyTo, type, bytes);
             }
             return queue;
         }
@@ -61,6 +59,19 @@ public final class ReplyWriter {
             refuseTooLarge(queue, client, inReplyTo, type, line.length - 1);
         }
         return queue;
+    }
+
+    /** Appends a reply as a frame unless it is too large, and returns the size of its body in either case. */
+    private static int appendFrame(ClientQueue queue, long inReplyTo, PayloadType<?> type, Object payload) {
+        var form = queue.usesCompactForms() ? type.clientFormFor(payload) : null;
+        if (form != null) {
+            return queue.appendFrame(inReplyTo, type.name(), form, payload);
+        }
+        var json = bodyOf(type, payload);
+        if (json.length <= ClientProtocol.MAX_LINE_BYTES) {
+            queue.appendFrame(inReplyTo, type.name(), json);
+        }
+        return json.length;
     }
 
     private static byte[] bodyOf(PayloadType<?> type, Object payload) {

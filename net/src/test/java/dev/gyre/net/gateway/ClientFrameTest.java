@@ -57,7 +57,7 @@ class ClientFrameTest {
     }
 
     private void ping() throws IOException {
-        assertThat(ask("{\"type\":\"gyre_ping\",\"msg_id\":1}")).contains("\"frames\":1");
+        assertThat(ask("{\"type\":\"gyre_ping\",\"msg_id\":1}")).contains("\"frames\":2");
     }
 
     private static byte[] frame(long id, String type, String body) {
@@ -132,7 +132,7 @@ class ClientFrameTest {
             var buffer = Unpooled.wrappedBuffer(bytes, 0, random.nextInt(1, bytes.length + 1));
             try {
                 var frame = ClientFrame.read(buffer);
-                assertThat(frame == null ? buffer.readerIndex() == 0 : frame.body()[0] == '{')
+                assertThat(frame == null ? buffer.readerIndex() == 0 : frame.isCompact() || frame.jsonBody()[0] == '{')
                         .isTrue();
             } catch (CorruptedFrameException e) {
                 refused++;
