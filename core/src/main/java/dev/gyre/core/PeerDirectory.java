@@ -40,7 +40,7 @@ public interface PeerDirectory {
     /**
      * Advises the client whose request is being handled to send later requests to another node, such as the leader. The
      * request itself must still be answered. This is only a hint: it has no effect unless the client is a
-     * {@code NetClient} that has that node among its addresses. It is cheap enough to be called for every request.
+     * {@code NetClient} that has been given or has discovered that node's address. It is cheap enough to be called for every request.
      */
     default void recommendNode(String node) {}
 

@@ -54,7 +54,7 @@ import java.util.concurrent.ScheduledExecutorService;
  * <p>The client moves to the next address if a node cannot be reached, is slow to answer the ping, or refuses a request
  * with {@link ErrorCode#TEMPORARILY_UNAVAILABLE}. If the text of such a refusal begins with a node's id and the word
  * {@code leads}, as in {@code "n1 leads"}, the client moves to that node, provided that it is among the client's
- * addresses. Gyre's Raft services refuse in this way when a request has to go to the leader.
+ * given or {@linkplain NetClientOptions#withDiscovery discovered} addresses. Gyre's Raft services refuse in this way when a request has to go to the leader.
  *
  * <p>A follower also tells the client when it has forwarded a write to the leader. The client then {@linkplain
  * NetClientOptions#withFollowLeader moves there} as soon as the leader answers it.
@@ -89,7 +89,8 @@ public final class NetClient<M> implements AutoCloseable {
      * even if the cluster is down.
      *
      * @param addresses the {@code --listen} addresses of the nodes, separated by commas, such as
-     *     {@code "kv-0:7000,kv-1:7000"}. List all nodes: the client does not discover others.
+     *     {@code "kv-0:7000,kv-1:7000"}. List all nodes, unless the client {@linkplain
+     *     NetClientOptions#withDiscovery discovers} the others.
      * @param payloads the sealed interface of the service's requests and replies
      * @throws IllegalArgumentException if an address is malformed, or {@code payloads} is not a protocol that can be
      *     sent as JSON

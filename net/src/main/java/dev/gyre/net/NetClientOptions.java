@@ -16,9 +16,9 @@ import java.time.Duration;
  * }</pre>
  */
 public final class NetClientOptions {
-    /** The default options: no TLS, no credentials, and an attempt timeout of two seconds. */
+    /** The default options: no TLS, no credentials, no discovery, and an attempt timeout of two seconds. */
     public static final NetClientOptions DEFAULT =
-            new NetClientOptions(ClientCredentials.NONE, Duration.ofSeconds(2), true);
+            new NetClientOptions(ClientCredentials.NONE, Duration.ofSeconds(2), true, false);
 
     private static final Duration MIN_ATTEMPT_TIMEOUT = Duration.ofMillis(10);
     private static final Duration MAX_ATTEMPT_TIMEOUT = Duration.ofDays(1);
@@ -26,8 +26,10 @@ public final class NetClientOptions {
     private final ClientCredentials credentials;
     private final Duration attemptTimeout;
     private final boolean followsLeader;
+    private final boolean discoversMembers;
 
-    private NetClientOptions(ClientCredentials credentials, Duration attemptTimeout, boolean followsLeader) {
+    private NetClientOptions(ClientCredentials credentials, Duration attemptTimeout, boolean followsLeader, boolean discoversMembers) {
+        this.discoversMembers = discoversMembers;
         this.followsLeader = followsLeader;
         this.credentials = credentials;
         this.attemptTimeout = attemptTimeout;
@@ -38,7 +40,7 @@ public final class NetClientOptions {
      * the credentials have an authority or a certificate.
      */
     public NetClientOptions withCredentials(ClientCredentials credentials) {
-        return new NetClientOptions(credentials, attemptTimeout, followsLeader);
+        return new NetClientOptions(credentials, attemptTimeout, followsLeader, discoversMembers);
     }
 
     /**
@@ -61,7 +63,7 @@ public final class NetClientOptions {
             throw new IllegalArgumentException(
                     "the attempt timeout must be between 10 milliseconds and one day, but was " + timeout);
         }
-        return new NetClientOptions(credentials, timeout, followsLeader);
+        return new NetClientOptions(credentials, timeout, followsLeader, discoversMembers);
     }
 
     /**
@@ -70,7 +72,35 @@ public final class NetClientOptions {
      * node, or whose node keeps state for it.
      */
     public NetClientOptions withFollowLeader(boolean follows) {
-        return new NetClientOptions(credentials, attemptTimeout, follows);
+        return new NetClientOptions(credentials, attemptTimeout, follows, discoversMembers);
+    }
+
+    /**
+     * Returns a copy that does or does not learn the addresses of the cluster's members from its nodes. By default, a
+     * client uses only the addresses that it was given.
+     *
+     * <p>With discovery, one running node is enough to start with, and the client keeps working when all the nodes that
+     * it was given have been replaced. From its first request on, it stays connected to a member, which reports each
+     * change. The given addresses are never dropped, and are tried first. A learned address is the one that its member
+     * advertises. It is used only after that member has answered there, so an unreachable one delays no request. With
+     * TLS, the member's certificate must be valid for the host in that address.
+     *
+     * <p>The client learns nothing from a node that requires credentials which it lacks, or from one that is too old to
+     * support discovery.
+     *
+     * @since 0.3.0
+     */
+    public NetClientOptions withDiscovery(boolean discovers) {
+        return new NetClientOptions(credentials, attemptTimeout, followsLeader, discovers);
+    }
+
+    /**
+     * Returns whether the client {@linkplain #withDiscovery learns the addresses of the members}.
+     *
+     * @since 0.3.0
+     */
+    public boolean discoversMembers() {
+        return discoversMembers;
     }
 
     /** Returns whether the client {@linkplain #withFollowLeader moves to the leader}. */

@@ -95,14 +95,14 @@ public final class CallDispatcher<M> implements AutoCloseable {
         this.timers = new LazyTimers(loop);
         this.followsLeader = options.followsLeader();
         var config = new NodeConnection.Config(
-                loop, options.credentials(), attemptTimeout.multipliedBy(PROBE_TIMEOUT_FACTOR));
+                loop, options.credentials(), attemptTimeout.multipliedBy(PROBE_TIMEOUT_FACTOR), options.discoversMembers());
         var events = new ConnectionEvents();
         this.router = new NodeRouter(
                 nodes,
                 resolver,
                 loop,
                 attemptTimeout.dividedBy(2),
-                (address, ip) -> new NodeConnection(address, ip, config, events),
+                (address, ip, expectedId) -> new NodeConnection(address, ip, expectedId, config, events),
                 this::sendUnsent);
     }
 
@@ -259,9 +259,18 @@ public final class CallDispatcher<M> implements AutoCloseable {
 
         @Override
         public void closed(NodeConnection connection, String reason, boolean wasInUse) {
-            if (wasInUse && !isClosed.get()) {
+            if (isClosed.get()) {
+                return;
+            }
+            router.disconnected(connection);
+            if (wasInUse) {
                 router.failed(connection, reason);
             }
+        }
+
+        @Override
+        public void announced(NodeConnection from, MemberList members) {
+            router.learn(from, members);
         }
 
         @Override
@@ -317,6 +326,9 @@ public final class CallDispatcher<M> implements AutoCloseable {
             } else {
                 var unused = call.ended(attempt);
                 finish(call, outcome);
+                if (outcome instanceof Outcome.Ok) {
+                    router.served(attempt.connection());
+                }
             }
         }
 

@@ -79,6 +79,9 @@ final class NodeConnection {
         /** The node has said that the one with this id would serve the client faster. */
         void recommended(NodeConnection from, String nodeId);
 
+        /** The node has announced the members of its cluster. */
+        void announced(NodeConnection from, MemberList members);
+
         /** The node does not accept the client's credentials. */
         void credentialsRejected(RpcError error);
     }
@@ -99,11 +102,13 @@ final class NodeConnection {
      * The settings that all connections of a client share.
      *
      * @param probeTimeout how long connecting and probing may take before the connection is closed
+     * @param discoversMembers whether to subscribe to the members of the cluster
      */
-    record Config(EventLoop loop, ClientCredentials credentials, Duration probeTimeout) {}
+    record Config(EventLoop loop, ClientCredentials credentials, Duration probeTimeout, boolean discoversMembers) {}
 
     private final Address address;
     private final InetAddress ip;
+    private final @Nullable String expectedId;
     private final Config config;
     private final Listener listener;
     private final Map<Long, ReplyHandler> open = new LinkedHashMap<>();
@@ -129,8 +134,15 @@ final class NodeConnection {
     private boolean isPingUnknown;
     private boolean isRetired;
     private String nodeId = "";
+    private @Nullable MemberList members;
 
-    NodeConnection(Address address, InetAddress ip, Config config, Listener listener) {
+    /**
+     * Creates a connection that is not open yet.
+     *
+     * @param expectedId the id of the only node to accept at this address, or null to accept any
+     */
+    NodeConnection(Address address, InetAddress ip, @Nullable String expectedId, Config config, Listener listener) {
+        this.expectedId = expectedId;
         this.address = address;
         this.ip = ip;
         this.config = config;
@@ -140,6 +152,16 @@ final class NodeConnection {
     /** Returns the node's id, or an empty string if it has never answered. */
     String nodeId() {
         return nodeId;
+    }
+
+    /** Returns the members that the node has last announced since the connection was opened, or null. */
+    @Nullable MemberList members() {
+        return members;
+    }
+
+    /** Returns whether the connection is open, and the node has answered on it. */
+    boolean isConnected() {
+        return hasAnswered;
     }
 
     boolean isResponsive() {
@@ -193,6 +215,7 @@ final class NodeConnection {
         channel = created;
         isPingUnknown = false;
         frameVersion = 0;
+        members = null;
         connecting.addListener((ChannelFuture connected) -> {
             if (connected.isSuccess()) {
                 config.credentials().token().ifPresent(token -> authenticate(created, token));
@@ -277,7 +300,7 @@ final class NodeConnection {
     void retire() {
         isRetired = true;
         if (open.isEmpty()) {
-            close("its name no longer has this IP address");
+            close("its address is no longer in use");
         }
     }
 
@@ -322,6 +345,12 @@ final class NodeConnection {
         long id = body.path("in_reply_to").asLong();
         var type = body.path("type").asText();
         int code = type.equals(ErrorBody.TYPE) ? body.path("code").asInt(-1) : -1;
+        if (type.equals(HostRequest.MEMBERS.replyType()) && config.discoversMembers() && hasAnswered) {
+            var list = MemberList.parse(message, ip);
+            members = list;
+            listener.announced(this, list);
+            return;
+        }
         if (id == authenticationId || id == 0) {
             // A message that the service has pushed is ignored. An older node does not know how to authenticate, and
             // admits every client.
@@ -338,10 +367,19 @@ final class NodeConnection {
             close(body.path("text").asText()); // the node is full or stopping, and may close the connection any time
             return;
         }
-        nodeId = message.path("src").asText(nodeId);
+        var sender = message.path("src").asText(nodeId);
+        if (expectedId != null && !expectedId.equals(sender)) {
+            close("the node there is " + sender + ", not " + expectedId);
+            return;
+        }
+        nodeId = sender;
         isPingUnknown |= id == probeId && code == ErrorCode.NOT_SUPPORTED.value();
         if (id == probeId) {
             frameVersion = Math.max(frameVersion, body.path(ClientProtocol.FRAMES_FIELD).asInt());
+            if (config.discoversMembers() && members == null && frameVersion >= ClientProtocol.MEMBERS_SINCE) {
+                // This precedes all requests, so the members are known before any of them is redirected.
+                write(Objects.requireNonNull(channel), body(HostRequest.MEMBERS.type(), ++lastId));
+            }
         }
         receive(new ClientFrame(id, type, Unpooled.wrappedBuffer(TrustedJson.write(body))));
     }
@@ -364,7 +402,9 @@ final class NodeConnection {
     private void connectionRefused(RpcError error) {
         boolean isAboutCredentials =
                 error.code().equals(ErrorCode.UNAUTHENTICATED) || error.code().equals(ErrorCode.PERMISSION_DENIED);
-        if (isAboutCredentials && !hasAnswered) { // after a revocation, a new connection may present new ones
+        boolean mayBeStranger = expectedId != null && nodeId.isEmpty();
+        // After a revocation, a new connection may present new credentials.
+        if (isAboutCredentials && !hasAnswered && !mayBeStranger) {
             listener.credentialsRejected(error);
         }
         close(error.text());

@@ -2,18 +2,19 @@ package dev.gyre.net.client;
 
 import dev.gyre.net.Address;
 import dev.gyre.net.channel.HostResolver;
+import dev.gyre.net.client.AddressBook.Target;
 import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the current node {@linkplain #prefer recommends} another, the router looks for that one in the background, and
  * changes over only when it has answered. Requests never wait for a node that may be unreachable from here.
+ *
+ * <p>The same holds for addresses that are learned from a {@link MemberList}: when their turn comes, they are probed in
+ * the background, and only those that have answered are visited. Any node's list adds addresses. The list of a node
+ * that was removed or cut off may be outdated, however, so addresses are dropped only when a member has {@linkplain
+ * #served served} a request. Nodes push their changes, so once the router has received a list, it {@linkplain #refresh
+ * keeps a connection} to a member even while there are no requests.
  */
 final class NodeRouter implements AutoCloseable {
     private static final long MIN_PAUSE_MILLIS = 50;
@@ -36,24 +43,18 @@ final class NodeRouter implements AutoCloseable {
     /** How long to ignore further recommendations of a node that may not be among the client's addresses. */
     private static final long SEARCH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** One of the addresses that the client was given. */
-    private static final class Target {
-        final Address address;
+    /** An idle client checks its node after this many address timeouts, which is ten seconds by default. */
+    private static final int REFRESH_FACTOR = 10;
 
-        /** The least recently chosen connection comes first. */
-        final SequencedMap<InetAddress, NodeConnection> connections = new LinkedHashMap<>();
-
-        boolean isResolving;
-
-        Target(Address address) {
-            this.address = address;
-        }
+    /** Creates the connection to one IP address of a target. */
+    interface Connector {
+        NodeConnection create(Address address, InetAddress ip, @Nullable String expectedId);
     }
 
-    private final List<Target> targets;
+    private final AddressBook book;
     private final EventLoop loop;
     private final Duration addressTimeout;
-    private final BiFunction<Address, InetAddress, NodeConnection> connections;
+    private final Connector connector;
     private final Runnable onChange;
     private final HostResolver resolver;
 
@@ -73,9 +74,20 @@ final class NodeRouter implements AutoCloseable {
 
     private @Nullable String searched;
     private long searchedNanos;
-    private int nextTarget;
     private int failuresInRound;
     private long pauseMillis = MIN_PAUSE_MILLIS;
+
+    /** The connection whose list the learned addresses are known to match. */
+    private @Nullable NodeConnection confirmed;
+
+    /** Present once a list of members has been received. */
+    private @Nullable Future<?> refreshTimer;
+
+    /** The number of addresses that the router may still visit although no request is waiting. */
+    private long refreshVisits;
+
+    private int nextMember;
+    private boolean isClosed;
 
     /**
      * Creates a router that starts with the first address.
@@ -88,13 +100,13 @@ final class NodeRouter implements AutoCloseable {
             HostResolver resolver,
             EventLoop loop,
             Duration addressTimeout,
-            BiFunction<Address, InetAddress, NodeConnection> connections,
+            Connector connector,
             Runnable onChange) {
-        this.targets = addresses.stream().map(Target::new).toList();
+        this.book = new AddressBook(addresses);
         this.resolver = resolver;
         this.loop = loop;
         this.addressTimeout = addressTimeout;
-        this.connections = connections;
+        this.connector = connector;
         this.onChange = onChange;
     }
 
@@ -118,8 +130,8 @@ final class NodeRouter implements AutoCloseable {
     }
 
     private void resolveNext() {
-        var target = targets.get(nextTarget);
-        nextTarget = (nextTarget + 1) % targets.size();
+        var target = book.next(this::probeLearned);
+        refreshVisits = Math.max(0, refreshVisits - 1);
         resolving = target;
         moveOnAfter(
                 addressTimeout.toNanos(),
@@ -134,6 +146,9 @@ final class NodeRouter implements AutoCloseable {
     private void resolved(Target target, List<InetAddress> found) {
         target.isResolving = false;
         boolean isAwaited = target.equals(resolving);
+        if (!book.contains(target)) {
+            return;
+        }
         if (found.isEmpty()) {
             failures.put(target.address.toString(), "the host name cannot be resolved");
             if (isAwaited) {
@@ -146,24 +161,30 @@ final class NodeRouter implements AutoCloseable {
             var chosen = target.connections.firstEntry();
             target.connections.putLast(chosen.getKey(), chosen.getValue());
             choose(chosen.getValue());
-            onChange.run();
+            changed();
         }
     }
 
     private void update(Target target, List<InetAddress> found) {
         for (var ip : found.reversed()) {
             if (!target.connections.containsKey(ip)) {
-                target.connections.putFirst(ip, connections.apply(target.address, ip));
+                target.connections.putFirst(ip, connector.create(target.address, ip, target.memberId));
             }
         }
         for (var entry : new LinkedHashMap<>(target.connections).entrySet()) {
             if (!found.contains(entry.getKey())) {
-                var gone = entry.getValue();
                 target.connections.remove(entry.getKey());
-                leave(gone);
-                gone.retire();
-                failures.remove(gone.toString());
+                leave(entry.getValue());
+                entry.getValue().retire();
+                failures.remove(entry.getValue().toString());
             }
+        }
+    }
+
+    private void changed() {
+        onChange.run();
+        if (refreshVisits > 0 && !isClosed && find().isPresent()) {
+            refreshVisits = 0;
         }
     }
 
@@ -181,7 +202,7 @@ final class NodeRouter implements AutoCloseable {
         Runnable moveOn = () -> {
             first.run();
             choose(null);
-            onChange.run();
+            changed();
         };
         timer = loop.schedule(moveOn, nanos, TimeUnit.NANOSECONDS);
     }
@@ -191,7 +212,8 @@ final class NodeRouter implements AutoCloseable {
         choose(null);
         long pause = 0;
         if (++failuresInRound
-                >= targets.stream()
+                >= book.targets()
+                        .filter(Target::isEligible)
                         .mapToInt(target -> Math.max(1, target.connections.size()))
                         .sum()) {
             failuresInRound = 0;
@@ -204,11 +226,13 @@ final class NodeRouter implements AutoCloseable {
     /** Takes a node that has answered a probe, unless another one has answered first. */
     void responsive(NodeConnection connection) {
         if (connection.equals(current) || timer != null || connection.nodeId().equals(preferred)) {
+            var stillPreferred = connection.equals(current) && !connection.nodeId().equals(preferred) ? preferred : null;
             choose(connection);
+            preferred = stillPreferred;
             failures.clear();
             failuresInRound = 0;
             pauseMillis = MIN_PAUSE_MILLIS;
-            onChange.run();
+            changed();
         }
     }
 
@@ -224,16 +248,17 @@ final class NodeRouter implements AutoCloseable {
     void leave(NodeConnection connection) {
         if (connection.equals(current)) {
             choose(null);
-            loop.execute(onChange);
+            loop.execute(this::changed);
         }
     }
 
     /** Sends later requests to the node with this id, or, if its address is not known yet, to the next one. */
     void redirect(NodeConnection from, String nodeId) {
         leave(from);
+        probeMember(nodeId);
         named(nodeId).filter(named -> current == null).ifPresent(named -> {
             choose(named);
-            loop.execute(onChange);
+            loop.execute(this::changed);
         });
     }
 
@@ -244,35 +269,119 @@ final class NodeRouter implements AutoCloseable {
         }
         preferred = nodeId;
         named(nodeId).ifPresent(NodeConnection::probe);
+        probeMember(nodeId);
         long now = System.nanoTime();
         if (named(nodeId).isEmpty() && (!nodeId.equals(searched) || now - searchedNanos >= SEARCH_INTERVAL_NANOS)) {
             searched = nodeId;
             searchedNanos = now;
-            targets.forEach(this::identify);
+            book.targets().filter(target -> !target.isLearned()).forEach(this::identify);
+        }
+    }
+
+    private void probeMember(String nodeId) {
+        book.targets().filter(target -> nodeId.equals(target.memberId)).forEach(this::probeLearned);
+    }
+
+    /** Probes a learned address, unless that has just been done or the client is connected to its member anyway. */
+    private void probeLearned(Target target) {
+        long now = System.nanoTime();
+        if (now - target.nextProbeNanos >= 0
+                && connections().noneMatch(other -> other.isConnected() && other.nodeId().equals(target.memberId))) {
+            target.nextProbeNanos = now + TimeUnit.MILLISECONDS.toNanos(MAX_PAUSE_MILLIS);
+            identify(target);
         }
     }
 
     /** Probes the other nodes at an address, whose answers reveal their ids. */
     private void identify(Target target) {
+        if (target.isIdentifying || isClosed) {
+            return;
+        }
+        target.isIdentifying = true;
         var unused = resolver.lookUp(target.address.host())
-                .thenAcceptAsync(
-                        found -> {
-                            if (preferred != null && !found.isEmpty()) {
-                                update(target, found);
-                                target.connections.values().stream()
-                                        .filter(connection -> !connection.equals(current))
-                                        .toList()
-                                        .forEach(NodeConnection::probe);
-                            }
-                        },
-                        loop);
+                .whenCompleteAsync((found, unknown) -> identify(target, unknown == null ? found : List.of()), loop);
     }
 
+    private void identify(Target target, List<InetAddress> found) {
+        target.isIdentifying = false;
+        if (!found.isEmpty() && !isClosed && (target.isLearned() ? book.contains(target) : preferred != null)) {
+            update(target, found);
+            target.connections.values().stream()
+                    .filter(connection -> !connection.equals(current))
+                    .toList()
+                    .forEach(NodeConnection::probe);
+        }
+    }
+
+    private Stream<NodeConnection> connections() {
+        return book.targets().flatMap(target -> target.connections.values().stream());
+    }
+
+    /** Returns a connection at which this node has answered, preferring one that is still open. */
     private Optional<NodeConnection> named(String nodeId) {
-        return targets.stream()
-                .flatMap(target -> target.connections.values().stream())
+        return connections()
                 .filter(connection -> connection.nodeId().equals(nodeId))
-                .findFirst();
+                .min(Comparator.comparing(connection -> !connection.isConnected()));
+    }
+
+    /** Adds the addresses that a node has announced. */
+    void learn(NodeConnection from, MemberList list) {
+        confirmed = null;
+        book.add(list.members()).forEach(this::drop);
+        if (refreshTimer == null) {
+            refreshAfter(addressTimeout.multipliedBy(REFRESH_FACTOR));
+        }
+        if (from.equals(current)) {
+            leaveIfNoMember(from);
+        }
+    }
+
+    /** Records that a node has executed a request, which suggests that its list of members is up to date. */
+    void served(NodeConnection connection) {
+        var list = connection.members();
+        if (list != null && list.includesSender() && !connection.equals(confirmed)) {
+            confirmed = connection;
+            book.retain(list.members()).forEach(this::drop);
+            book.add(list.members()).forEach(this::drop);
+        }
+    }
+
+    private void drop(Target target) {
+        update(target, List.of());
+        failures.remove(target.address.toString());
+    }
+
+    /** Starts to look for a member if this node is none, because it would not hear of further changes. */
+    private void leaveIfNoMember(NodeConnection connection) {
+        var list = connection.members();
+        if (list != null && !list.includesSender() && !list.members().isEmpty()) {
+            nextMember = (nextMember + 1) % list.members().size();
+            prefer(connection, list.members().get(nextMember).id());
+        }
+    }
+
+    /** Records that a connection has closed, so that its node can no longer announce changes. */
+    void disconnected(NodeConnection connection) {
+        if (refreshTimer != null && connection.equals(current) && connection.members() != null) {
+            refreshAfter(Duration.ofMillis(MAX_PAUSE_MILLIS));
+        }
+    }
+
+    private void refreshAfter(Duration delay) {
+        if (refreshTimer != null) {
+            refreshTimer.cancel(false);
+        }
+        refreshTimer = loop.schedule(this::refresh, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Checks that the current node is a responsive member, and otherwise visits each address at most once. */
+    private void refresh() {
+        refreshAfter(addressTimeout.multipliedBy(REFRESH_FACTOR));
+        refreshVisits = book.targets().count() + 1;
+        if (current != null) {
+            leaveIfNoMember(current);
+        }
+        changed();
     }
 
     /** Explains why no node is responsive. */
@@ -287,6 +396,7 @@ final class NodeRouter implements AutoCloseable {
 
     @Override
     public void close() {
+        isClosed = true;
         resolver.close();
     }
 }

@@ -266,12 +266,11 @@ final class ClientHandler extends SimpleChannelInboundHandler<Object> implements
             sendError(message.src(), message.msgId(), notAdmitted());
             return;
         }
-        boolean offersFrames = isAdmitted && HostRequest.PING.is(message.type());
-        if (offersFrames) {
+        if (isAdmitted && HostRequest.PING.is(message.type())) {
             decoder.acceptFrames();
         }
         var refusal = gateway.submit(
-                new ClientMessage(idOf(message.src()), principal, message, offersFrames), bytes, throttle);
+                new ClientMessage(idOf(message.src()), principal, message, isAdmitted), bytes, throttle);
         if (refusal.isPresent()) {
             sendError(message.src(), message.msgId(), refusal.get());
         } else if (message.inReplyTo().isEmpty()) {

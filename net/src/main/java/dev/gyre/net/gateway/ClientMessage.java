@@ -13,9 +13,9 @@ import java.util.OptionalLong;
  *
  * @param src a {@linkplain ClientId#qualified qualified} client id
  * @param principal the identity that the connection has authenticated
- * @param offersFrames whether this is a ping, after which the connection accepts frames
+ * @param isAdmitted whether it comes from a trusted client at the main port, which may use frames and learn the members
  */
-record ClientMessage(String src, Principal principal, LineMessage line, boolean offersFrames)
+record ClientMessage(String src, Principal principal, LineMessage line, boolean isAdmitted)
         implements IncomingMessage {
     @Override
     public String dest() {

@@ -22,5 +22,14 @@ public final class ClientProtocol {
     /** The field of that message which has the other node's id. */
     public static final String REDIRECT_FIELD = "node";
 
+    /** The first version of {@link ClientFrame} whose nodes also answer {@link HostRequest#MEMBERS}. */
+    public static final int MEMBERS_SINCE = 2;
+
+    /** The field in the answer to {@link HostRequest#MEMBERS} that maps the ids of the members to their addresses. */
+    public static final String MEMBERS_FIELD = "members";
+
+    /** The most members that a node announces and a client remembers. A client needs only a few that are running. */
+    public static final int MAX_MEMBERS = 64;
+
     private ClientProtocol() {}
 }

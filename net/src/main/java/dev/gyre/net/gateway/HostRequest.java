@@ -1,15 +1,19 @@
 package dev.gyre.net.gateway;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.codec.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /** The requests that the host answers itself, whatever the service is, and its replies to them. */
 public enum HostRequest {
     /** Presents a bearer token for the rest of the connection. */
     AUTHENTICATE("authenticate"),
     /** Checks that the node's thread is running. */
-    PING("gyre_ping");
+    PING("gyre_ping"),
+    /** Subscribes to the addresses of the members. */
+    MEMBERS("gyre_members");
 
     private final String type;
 
@@ -22,23 +26,26 @@ public enum HostRequest {
         return type;
     }
 
+    /** Returns the {@code type} of the reply on the wire. */
+    public String replyType() {
+        return type + "_ok";
+    }
+
     boolean is(String messageType) {
         return type.equals(messageType);
     }
 
     /** Returns the line that confirms such a request. */
     byte[] confirmation(String node, String client, OptionalLong msgId) {
-        return confirmation(node, client, msgId, false);
+        return confirmation(node, client, msgId, body -> {});
     }
 
-    /** Returns a confirmation that may also tell the client that it can send {@link ClientFrame}s. */
-    byte[] confirmation(String node, String client, OptionalLong msgId, boolean offersFrames) {
+    /** Returns a confirmation to whose body {@code content} adds further fields. */
+    byte[] confirmation(String node, String client, OptionalLong msgId, Consumer<ObjectNode> content) {
         var message = Json.MAPPER.createObjectNode().put("src", node).put("dest", client);
-        var body = message.putObject("body").put("type", type + "_ok");
+        var body = message.putObject("body").put("type", replyType());
         msgId.ifPresent(id -> body.put("in_reply_to", id));
-        if (offersFrames) {
-            body.put(ClientProtocol.FRAMES_FIELD, ClientFrame.VERSION);
-        }
+        content.accept(body);
         return (message + "\n").getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -119,9 +119,12 @@ public final class ReplyWriter {
         var client = ClientId.parse(message.src()).orElseThrow();
         var queue = gateway.queueOf(client);
         if (queue != null) {
-            queue.append(
-                    HostRequest.PING.confirmation(nodeId, client.name(), message.msgId(), request.offersFrames()),
-                    message.msgId().isPresent());
+            var answer = HostRequest.PING.confirmation(nodeId, client.name(), message.msgId(), body -> {
+                if (request.isAdmitted()) {
+                    body.put(ClientProtocol.FRAMES_FIELD, ClientFrame.VERSION);
+                }
+            });
+            queue.append(answer, message.msgId().isPresent());
             queue.flush();
         }
         return true;

@@ -9,6 +9,7 @@ import dev.gyre.core.host.realtime.Transport;
 import dev.gyre.net.channel.NodeInbox;
 import dev.gyre.net.channel.SendQueue;
 import dev.gyre.net.gateway.ClientId;
+import dev.gyre.net.gateway.MemberAnnouncer;
 import dev.gyre.net.gateway.ReplyWriter;
 import dev.gyre.net.metrics.NodeMonitor;
 import dev.gyre.net.peer.FrameQueue;
@@ -30,6 +31,7 @@ final class NetTransport implements Transport {
     private final NodeInbox inbox;
     private final PeerLinks peers;
     private final ReplyWriter replies;
+    private final MemberAnnouncer announcer;
     private final LoopbackLink loopback;
     private final InProcessCalls<?> calls;
     private final NodeMonitor monitor;
@@ -50,6 +52,7 @@ final class NetTransport implements Transport {
         this.inbox = network.inbox();
         this.peers = network.peers();
         this.replies = network.newReplyWriter();
+        this.announcer = network.newMemberAnnouncer();
         this.loopback = new LoopbackLink(nodeId, inbox);
         this.calls = calls;
         this.monitor = monitor;
@@ -58,7 +61,7 @@ final class NetTransport implements Transport {
     @Override
     public @Nullable IncomingMessage poll() {
         var message = inbox.poll();
-        while (message != null && replies.answerIfPing(message)) {
+        while (message != null && (replies.answerIfPing(message) || announcer.answerIfSubscription(message))) {
             message = inbox.poll();
         }
         return message;
@@ -121,6 +124,9 @@ final class NetTransport implements Transport {
 
     @Override
     public void flush() {
+        if (peers.pollMemberChange()) {
+            announcer.announceChanges();
+        }
         for (int i = 0; i < unflushed.size(); i++) {
             unflushed.get(i).flush();
         }

@@ -12,6 +12,7 @@ import dev.gyre.net.channel.Endpoint;
 import dev.gyre.net.channel.NodeInbox;
 import dev.gyre.net.gateway.ClientEndpoint;
 import dev.gyre.net.gateway.ClientGateway;
+import dev.gyre.net.gateway.MemberAnnouncer;
 import dev.gyre.net.gateway.ReplyWriter;
 import dev.gyre.net.http.HttpEndpoint;
 import dev.gyre.net.http.NodeReport;
@@ -148,6 +149,10 @@ final class NodeNetwork implements AutoCloseable {
 
     ReplyWriter newReplyWriter() {
         return new ReplyWriter(clients, log);
+    }
+
+    MemberAnnouncer newMemberAnnouncer() {
+        return new MemberAnnouncer(clients, peers::memberAddresses);
     }
 
     /** Refuses further messages, and closes the main port. Open requests are still answered, and so are probes. */

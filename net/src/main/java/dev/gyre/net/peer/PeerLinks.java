@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -91,6 +92,7 @@ public final class PeerLinks implements PeerDirectory {
     private final List<Watcher> watchers = new ArrayList<>();
     private final AtomicLong duplicateIds = new AtomicLong();
     private final RateLimitedLog warnings = new RateLimitedLog(log);
+    private boolean mayMembersHaveChanged;
     private boolean isClosed;
 
     /**
@@ -135,6 +137,27 @@ public final class PeerLinks implements PeerDirectory {
                 : Optional.empty();
     }
 
+    /**
+     * Returns the known addresses of the members by node id, starting with this node if it is one. Without a published
+     * membership, the members are this node and the peers to which it has a permanent link.
+     */
+    public Map<String, String> memberAddresses() {
+        var ids = new ArrayList<>(new TreeSet<>(membersByGroup.isEmpty() ? listed.keySet() : groupCounts.keySet()));
+        if (isMember(settings.nodeId())) {
+            ids.addFirst(settings.nodeId());
+        }
+        var members = new LinkedHashMap<String, String>();
+        ids.forEach(id -> addressOf(id).ifPresent(address -> members.putIfAbsent(id, address)));
+        return members;
+    }
+
+    /** Returns whether {@link #memberAddresses} may have changed since the last call of this method. */
+    public boolean pollMemberChange() {
+        boolean isChanged = mayMembersHaveChanged;
+        mayMembersHaveChanged = false;
+        return isChanged;
+    }
+
     /** Returns the address that others should store. At a wildcard, that is the stored one, or else a guess. */
     private Address ownAddress() {
         return own.advertised()
@@ -145,6 +168,7 @@ public final class PeerLinks implements PeerDirectory {
 
     @Override
     public void publish(String group, Collection<String> members, Map<String, String> published) {
+        mayMembersHaveChanged = true;
         published.forEach((member, address) -> {
             try {
                 if (addresses(member).publish(PeerAddresses.parse(address))) {
@@ -269,6 +293,7 @@ public final class PeerLinks implements PeerDirectory {
     }
 
     private void updateListing(String peer) {
+        mayMembersHaveChanged = true;
         var link = links.get(peer);
         synchronized (watchers) {
             if (link != null && (link.isConnected() || isPermanent(peer))) {
