@@ -6,6 +6,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.channel.HostResolver;
+import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.client.CallDispatcher;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -94,6 +95,7 @@ public final class NetClient<M> implements AutoCloseable {
      * @param payloads the sealed interface of the service's requests and replies
      * @throws IllegalArgumentException if an address is malformed, or {@code payloads} is not a protocol that can be
      *     sent as JSON
+     * @throws IllegalStateException if Netty is older than 4.2.7
      */
     public static <M> NetClient<M> to(String addresses, Class<M> payloads) {
         return to(addresses, payloads, NetClientOptions.DEFAULT);
@@ -108,6 +110,7 @@ public final class NetClient<M> implements AutoCloseable {
      * @param authorities a PEM file with the certificates of the trusted certificate authorities
      * @throws IllegalArgumentException if an address is malformed, the file cannot be used, or {@code payloads} is not
      *     a protocol that can be sent as JSON
+     * @throws IllegalStateException if Netty is older than 4.2.7
      */
     public static <M> NetClient<M> to(String addresses, Class<M> payloads, Path authorities) {
         return to(
@@ -124,8 +127,10 @@ public final class NetClient<M> implements AutoCloseable {
      * @param payloads the sealed interface of the service's requests and replies
      * @throws IllegalArgumentException if an address is malformed, or {@code payloads} is not a protocol that can be
      *     sent as JSON
+     * @throws IllegalStateException if Netty is older than 4.2.7
      */
     public static <M> NetClient<M> to(String addresses, Class<M> payloads, NetClientOptions options) {
+        NettyVersion.check();
         var nodes = Arrays.stream(addresses.split(",", -1))
                 .map(each -> parseAddress(each.strip()))
                 .toList();

@@ -5,6 +5,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.host.NodeRuntime;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -62,7 +63,7 @@ public final class NetNode<M, S> implements AutoCloseable {
      * @param payloads the sealed interface of the service's messages
      * @param factory creates the service, on the node's thread
      * @throws IllegalArgumentException if the settings, the files that they name or {@code payloads} are unusable
-     * @throws IllegalStateException if a port cannot be bound, or the factory throws
+     * @throws IllegalStateException if Netty is older than 4.2.7, a port cannot be bound, or the factory throws
      */
     public static <M, S> NetNode<M, S> start(NetSettings settings, Class<M> payloads, ServiceFactory<M, S> factory) {
         return start(settings, NetOptions.DEFAULT, payloads, factory);
@@ -80,10 +81,12 @@ public final class NetNode<M, S> implements AutoCloseable {
      * @throws IllegalArgumentException if the settings, the options, the files that they name or {@code payloads} are
      *     unusable. This includes listening at an address that other machines can reach with neither
      *     {@linkplain NetSettings#securedBy TLS} nor {@link NetSettings#insecure()}.
-     * @throws IllegalStateException if a port cannot be bound, or the factory throws; its exception is the cause
+     * @throws IllegalStateException if Netty is older than 4.2.7, a port cannot be bound, or the factory throws; its
+     *     exception is the cause
      */
     public static <M, S> NetNode<M, S> start(
             NetSettings settings, NetOptions options, Class<M> payloads, ServiceFactory<M, S> factory) {
+        NettyVersion.check();
         var types = PayloadTypes.of(payloads).requireWire();
         return new NetNode<>(NodeRuntime.start(settings, options, types, factory), settings.stopTimeout());
     }
@@ -96,7 +99,7 @@ public final class NetNode<M, S> implements AutoCloseable {
      * @param payloads the sealed interface of the service's messages
      * @param factory creates the service, on the node's thread
      * @throws IllegalArgumentException if the settings, the files that they name or {@code payloads} are unusable
-     * @throws IllegalStateException if a port cannot be bound, or the factory throws
+     * @throws IllegalStateException if Netty is older than 4.2.7, a port cannot be bound, or the factory throws
      */
     public static <M, S> NetNode<M, S> start(
             NetSettings settings, Class<M> payloads, Supplier<? extends Service<M, S>> factory) {
@@ -111,7 +114,7 @@ public final class NetNode<M, S> implements AutoCloseable {
      * @param factory creates the service, on the node's thread
      * @throws IllegalArgumentException if the settings, the options, the files that they name or {@code payloads} are
      *     unusable
-     * @throws IllegalStateException if a port cannot be bound, or the factory throws
+     * @throws IllegalStateException if Netty is older than 4.2.7, a port cannot be bound, or the factory throws
      */
     public static <M, S> NetNode<M, S> start(
             NetSettings settings, NetOptions options, Class<M> payloads, Supplier<? extends Service<M, S>> factory) {

@@ -88,7 +88,7 @@ final class NodeNetwork implements AutoCloseable {
     void start(NodeReport report) {
         var main = ProtocolDetector.between(
                 new PeerEndpoint(peers, inbox, security, log),
-                new ClientEndpoint(clients, security, log, peerLoop),
+                new ClientEndpoint(clients, security, log, peerLoop.eventLoop()),
                 log);
         accept(mainPort, true, main);
         // A browser that is asked for a certificate prompts its user, so HTTP asks only if one could be accepted.

@@ -1,10 +1,12 @@
 package dev.gyre.net.peer;
 
 import dev.gyre.core.host.realtime.SocketPoller;
+import io.netty.channel.EventLoop;
 import io.netty.channel.ManualIoEventLoop;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -14,24 +16,37 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>As a consequence, a node whose service blocks stops sending heartbeats, and its peers close their connections.
  * HTTP and all but a few busy clients are served by other threads.
+ *
+ * <p>A wake-up is a task, because Netty checks for tasks before it blocks, whereas a bare {@code wakeup()} can be lost
+ * if it comes just before the wait. {@link ManualIoEventLoop} is final in Netty 4.2.7, so it must not be extended.
  */
-public final class PeerEventLoop extends ManualIoEventLoop implements SocketPoller {
+public final class PeerEventLoop implements SocketPoller {
     /** How often a shutdown checks for channels of other event loops, whose closing does not wake this one. */
     private static final long SHUTDOWN_POLL_NANOS = 1_000_000;
 
     /** Netty adds the timeout to the current time, so an unlimited one would overflow. */
     private static final long MAX_WAIT_NANOS = TimeUnit.HOURS.toNanos(1);
 
-    private volatile boolean isWoken;
+    private final ManualIoEventLoop loop;
+
+    /** Keeps a wake-up whose task was run by {@link #poll} for the next {@link #await}. */
+    private boolean isWoken;
+
+    private final Runnable wakeUp = () -> isWoken = true;
 
     /** Creates a loop that only {@code thread} may run. */
     public PeerEventLoop(Thread thread) {
-        super(thread, NioIoHandler.newFactory());
+        this.loop = new ManualIoEventLoop(thread, NioIoHandler.newFactory());
+    }
+
+    /** Returns the loop, for registering channels and scheduling tasks. */
+    public EventLoop eventLoop() {
+        return loop;
     }
 
     @Override
     public void poll() {
-        runNow();
+        loop.runNow();
     }
 
     /**
@@ -39,21 +54,23 @@ public final class PeerEventLoop extends ManualIoEventLoop implements SocketPoll
      */
     @Override
     public void await(long nanos) {
-        run(Math.min(nanos, MAX_WAIT_NANOS));
+        if (isWoken) {
+            loop.runNow();
+        } else {
+            loop.run(Math.min(nanos, MAX_WAIT_NANOS));
+        }
         isWoken = false;
     }
 
     @Override
     public void wake() {
-        if (!inEventLoop()) {
-            isWoken = true;
-            wakeup();
+        if (!loop.inEventLoop()) {
+            try {
+                loop.execute(wakeUp);
+            } catch (RejectedExecutionException e) {
+                // The loop has shut down, and never waits again.
+            }
         }
-    }
-
-    @Override
-    protected boolean canBlock() {
-        return !isWoken;
     }
 
     /**
@@ -65,9 +82,9 @@ public final class PeerEventLoop extends ManualIoEventLoop implements SocketPoll
         while (!done.isDone() && System.nanoTime() - deadline < 0) {
             await(SHUTDOWN_POLL_NANOS);
         }
-        var terminated = shutdownGracefully(0, timeout.toNanos(), TimeUnit.NANOSECONDS);
+        var terminated = loop.shutdownGracefully(0, timeout.toNanos(), TimeUnit.NANOSECONDS);
         while (!terminated.isDone()) {
-            runNow();
+            loop.runNow();
         }
     }
 }

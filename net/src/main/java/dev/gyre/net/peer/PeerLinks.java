@@ -11,6 +11,7 @@ import dev.gyre.net.channel.HostResolver;
 import dev.gyre.net.channel.RateLimitedLog;
 import dev.gyre.net.security.NodeSecurity;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -71,7 +72,8 @@ public final class PeerLinks implements PeerDirectory {
     }
 
     private final NetSettings settings;
-    private final PeerEventLoop loop;
+    private final PeerEventLoop poller;
+    private final EventLoop loop;
     private final Hello own;
     private final PeerConnector connector;
     private final SplittableRandom random = new SplittableRandom(System.nanoTime());
@@ -101,9 +103,10 @@ public final class PeerLinks implements PeerDirectory {
      * @param listening the address of the node's main port, with the number that the operating system chose
      */
     public PeerLinks(
-            NetSettings settings, NetOptions options, Address listening, NodeSecurity security, PeerEventLoop loop) {
+            NetSettings settings, NetOptions options, Address listening, NodeSecurity security, PeerEventLoop poller) {
         this.settings = settings;
-        this.loop = loop;
+        this.poller = poller;
+        this.loop = poller.eventLoop();
         var advertised = options.advertise().or(() -> ownEntry(settings));
         this.own = Hello.of(settings.cluster(), settings.nodeId(), random.nextLong(), listening, advertised);
         this.connector = new PeerConnector(own, security, loop);
@@ -399,7 +402,7 @@ public final class PeerLinks implements PeerDirectory {
             }
             link.close();
         }
-        loop.shutDownAfter(closing.newCloseFuture(), timeout);
+        poller.shutDownAfter(closing.newCloseFuture(), timeout);
         connector.close();
     }
 

@@ -39,6 +39,18 @@ class PeerEventLoopTest {
     }
 
     @Test
+    void wakeUpBeforeAPollEndsTheNextWait() {
+        var loop = new PeerEventLoop(Thread.currentThread());
+        CompletableFuture.runAsync(loop::wake).join();
+        loop.poll();
+        long start = System.nanoTime();
+        loop.await(PATIENCE.toNanos());
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(PATIENCE.dividedBy(2));
+        loop.shutDownAfter(loop.eventLoop().newSucceededFuture(true), PATIENCE);
+        CompletableFuture.runAsync(loop::wake).join();
+    }
+
+    @Test
     void nodeThatAlwaysHasWorkStillHearsItsPeers() throws Exception {
         ServiceFactory<Msg, String> busy = context -> {
             var serving = new Msg.Node(context);
