@@ -28,7 +28,8 @@ public final class NetClientOptions {
     private final boolean followsLeader;
     private final boolean discoversMembers;
 
-    private NetClientOptions(ClientCredentials credentials, Duration attemptTimeout, boolean followsLeader, boolean discoversMembers) {
+    private NetClientOptions(
+            ClientCredentials credentials, Duration attemptTimeout, boolean followsLeader, boolean discoversMembers) {
         this.discoversMembers = discoversMembers;
         this.followsLeader = followsLeader;
         this.credentials = credentials;

@@ -79,11 +79,12 @@ public final class NettyVersion {
     }
 
     private static IllegalStateException refusal(String found) {
-        return new IllegalStateException("gyre-net needs Netty " + OLDEST + " or later, but the application has " + found
-                + ". With Spring Boot's parent POM, set the Maven property <netty.version>" + RECOMMENDED
-                + "</netty.version>; with its dependency management for Gradle, add extra[\"netty.version\"] = \""
-                + RECOMMENDED + "\" to build.gradle.kts, or ext['netty.version'] = '" + RECOMMENDED
-                + "' to build.gradle. In any other build, import io.netty:netty-bom:" + RECOMMENDED
-                + " before other BOMs");
+        return new IllegalStateException(
+                "gyre-net needs Netty " + OLDEST + " or later, but the application has " + found
+                        + ". With Spring Boot's parent POM, set the Maven property <netty.version>" + RECOMMENDED
+                        + "</netty.version>; with its dependency management for Gradle, add extra[\"netty.version\"] = \""
+                        + RECOMMENDED + "\" to build.gradle.kts, or ext['netty.version'] = '" + RECOMMENDED
+                        + "' to build.gradle. In any other build, import io.netty:netty-bom:" + RECOMMENDED
+                        + " before other BOMs");
     }
 }

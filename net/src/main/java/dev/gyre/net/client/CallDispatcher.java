@@ -95,7 +95,10 @@ public final class CallDispatcher<M> implements AutoCloseable {
         this.timers = new LazyTimers(loop);
         this.followsLeader = options.followsLeader();
         var config = new NodeConnection.Config(
-                loop, options.credentials(), attemptTimeout.multipliedBy(PROBE_TIMEOUT_FACTOR), options.discoversMembers());
+                loop,
+                options.credentials(),
+                attemptTimeout.multipliedBy(PROBE_TIMEOUT_FACTOR),
+                options.discoversMembers());
         var events = new ConnectionEvents();
         this.router = new NodeRouter(
                 nodes,

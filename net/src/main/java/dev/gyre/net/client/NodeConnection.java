@@ -375,7 +375,8 @@ final class NodeConnection {
         nodeId = sender;
         isPingUnknown |= id == probeId && code == ErrorCode.NOT_SUPPORTED.value();
         if (id == probeId) {
-            frameVersion = Math.max(frameVersion, body.path(ClientProtocol.FRAMES_FIELD).asInt());
+            frameVersion = Math.max(
+                    frameVersion, body.path(ClientProtocol.FRAMES_FIELD).asInt());
             if (config.discoversMembers() && members == null && frameVersion >= ClientProtocol.MEMBERS_SINCE) {
                 // This precedes all requests, so the members are known before any of them is redirected.
                 write(Objects.requireNonNull(channel), body(HostRequest.MEMBERS.type(), ++lastId));

@@ -226,7 +226,8 @@ final class NodeRouter implements AutoCloseable {
     /** Takes a node that has answered a probe, unless another one has answered first. */
     void responsive(NodeConnection connection) {
         if (connection.equals(current) || timer != null || connection.nodeId().equals(preferred)) {
-            var stillPreferred = connection.equals(current) && !connection.nodeId().equals(preferred) ? preferred : null;
+            var stillPreferred =
+                    connection.equals(current) && !connection.nodeId().equals(preferred) ? preferred : null;
             choose(connection);
             preferred = stillPreferred;
             failures.clear();
@@ -286,7 +287,9 @@ final class NodeRouter implements AutoCloseable {
     private void probeLearned(Target target) {
         long now = System.nanoTime();
         if (now - target.nextProbeNanos >= 0
-                && connections().noneMatch(other -> other.isConnected() && other.nodeId().equals(target.memberId))) {
+                && connections()
+                        .noneMatch(
+                                other -> other.isConnected() && other.nodeId().equals(target.memberId))) {
             target.nextProbeNanos = now + TimeUnit.MILLISECONDS.toNanos(MAX_PAUSE_MILLIS);
             identify(target);
         }

@@ -269,8 +269,8 @@ final class ClientHandler extends SimpleChannelInboundHandler<Object> implements
         if (isAdmitted && HostRequest.PING.is(message.type())) {
             decoder.acceptFrames();
         }
-        var refusal = gateway.submit(
-                new ClientMessage(idOf(message.src()), principal, message, isAdmitted), bytes, throttle);
+        var refusal =
+                gateway.submit(new ClientMessage(idOf(message.src()), principal, message, isAdmitted), bytes, throttle);
         if (refusal.isPresent()) {
             sendError(message.src(), message.msgId(), refusal.get());
         } else if (message.inReplyTo().isEmpty()) {

@@ -15,8 +15,7 @@ import java.util.OptionalLong;
  * @param principal the identity that the connection has authenticated
  * @param isAdmitted whether it comes from a trusted client at the main port, which may use frames and learn the members
  */
-record ClientMessage(String src, Principal principal, LineMessage line, boolean isAdmitted)
-        implements IncomingMessage {
+record ClientMessage(String src, Principal principal, LineMessage line, boolean isAdmitted) implements IncomingMessage {
     @Override
     public String dest() {
         return line.dest();

@@ -23,7 +23,9 @@ class AddressBookTest {
     void oldestLearnedAddressesMakeRoomWhileGivenOnesStay() {
         var book = new AddressBook(List.of(new Address("kv-0", 7000)));
         assertThat(book.add(members(0, ClientProtocol.MAX_MEMBERS))).isEmpty();
-        assertThat(book.add(members(100, 103))).extracting(target -> target.memberId).containsExactly("n1", "n2");
+        assertThat(book.add(members(100, 103)))
+                .extracting(target -> target.memberId)
+                .containsExactly("n1", "n2");
         assertThat(book.retain(members(101, 102))).hasSize(ClientProtocol.MAX_MEMBERS - 1);
         assertThat(book.targets().map(target -> target.address.host())).containsExactly("kv-0", "kv-101");
     }

@@ -241,7 +241,8 @@ class DiscoveryTest {
     void silentAddressDelaysNoRequest() throws IOException {
         try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             start("n0", "n2");
-            publishAt("n0", Map.of("n0", address("n0"), "n1", "127.0.0.1:" + silent.getLocalPort(), "n2", address("n2")));
+            publishAt(
+                    "n0", Map.of("n0", address("n0"), "n1", "127.0.0.1:" + silent.getLocalPort(), "n2", address("n2")));
             try (var client = client(DISCOVERING)) {
                 assertThat(client.call(new Write("n1"), BRIEF).join()).isNotInstanceOf(Outcome.Ok.class);
                 assertThat(servedBy(client, new Write("n0"))).isEqualTo("n0");
@@ -259,7 +260,8 @@ class DiscoveryTest {
             assertThat(servedBy(client, new Write("n0"))).isEqualTo("n0");
             node("n0").close();
             await().atMost(TIMEOUT)
-                    .until(() -> client.ask(new Read("n9"), BRIEF).join().toString().contains("is n9, not n1"));
+                    .until(() ->
+                            client.ask(new Read("n9"), BRIEF).join().toString().contains("is n9, not n1"));
         }
     }
 
@@ -270,7 +272,13 @@ class DiscoveryTest {
             var tls = new Tls(TLS.resolve(id + ".pem"), TLS.resolve(id + ".key"), TLS.resolve("ca.pem"));
             start(NetSettings.of(id).securedBy(tls), NetOptions.DEFAULT);
         }
-        publishAt("n0", Map.of("n0", address("n0"), "n1", host + ":" + node("n1").address().port()));
+        publishAt(
+                "n0",
+                Map.of(
+                        "n0",
+                        address("n0"),
+                        "n1",
+                        host + ":" + node("n1").address().port()));
         try (var client = client(DISCOVERING.withCredentials(ClientCredentials.NONE.trusting(TLS.resolve("ca.pem"))))) {
             assertThat(servedBy(client, new Write("n0"))).isEqualTo("n0");
             node("n0").close();
@@ -278,7 +286,10 @@ class DiscoveryTest {
                 assertThat(servedBy(client, new Write("n1"))).isEqualTo("n1");
             } else {
                 await().atMost(TIMEOUT)
-                        .until(() -> client.ask(new Write("n1"), BRIEF).join().toString().contains("subject alternative"));
+                        .until(() -> client.ask(new Write("n1"), BRIEF)
+                                .join()
+                                .toString()
+                                .contains("subject alternative"));
             }
         }
     }

@@ -172,7 +172,8 @@ class CompactBodyTest {
             var unused = newer.call(new Data(0, new byte[] {1, 2, 3}), TIMEOUT);
             try (var socket = older.accept()) {
                 assertThat(readLine(socket)).contains("gyre_ping");
-                var answer = "{\"body\":{\"type\":\"gyre_ping_ok\",\"in_reply_to\":1,\"frames\":" + frameVersion + "}}\n";
+                var answer =
+                        "{\"body\":{\"type\":\"gyre_ping_ok\",\"in_reply_to\":1,\"frames\":" + frameVersion + "}}\n";
                 socket.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
                 assertThat(frameVersion == 0 ? readLine(socket) : readFrame(socket))
                         .endsWith("\"type\":\"data\",\"hops\":0,\"bytes\":\"AQID\"}");
@@ -225,8 +226,8 @@ class CompactBodyTest {
     @Test
     void futuresCompleteOnTheEventLoop() throws InterruptedException, ExecutionException {
         var loop = client.eventLoop();
-        var completing = loop.submit(
-                () -> client.call(new Fill(1), TIMEOUT).thenApply(outcome -> Thread.currentThread()));
+        var completing =
+                loop.submit(() -> client.call(new Fill(1), TIMEOUT).thenApply(outcome -> Thread.currentThread()));
         assertThat(completing.get().get())
                 .isSameAs(loop.submit(Thread::currentThread).get());
     }
