@@ -400,6 +400,8 @@ final class NodeRouter implements AutoCloseable {
     @Override
     public void close() {
         isClosed = true;
+        // An event loop of Netty 4.2.7 does not close its sockets if it is shut down while it runs tasks.
+        connections().forEach(NodeConnection::retire);
         resolver.close();
     }
 }

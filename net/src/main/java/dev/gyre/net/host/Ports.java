@@ -12,9 +12,12 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +45,9 @@ final class Ports implements AutoCloseable {
     private final EventLoopGroup threads = new MultiThreadIoEventLoopGroup(
             THREADS, new DefaultThreadFactory("gyre-net", true), NioIoHandler.newFactory());
     private final List<Port> bound = new ArrayList<>();
+
+    /** All open sockets. An event loop of Netty 4.2.7 does not close them if it is shut down while it runs tasks. */
+    private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     Ports(ConnectionSlots slots) {
         this.slots = slots;
@@ -73,6 +79,7 @@ final class Ports implements AutoCloseable {
         }
         var port = new Port(binding.channel(), address.host(), initializer);
         bound.add(port);
+        channels.add(binding.channel());
         return port;
     }
 
@@ -81,9 +88,10 @@ final class Ports implements AutoCloseable {
         bound.forEach(port -> port.channel.close().awaitUninterruptibly());
     }
 
-    /** Stops the threads, which closes all sockets that they serve. */
+    /** Closes all sockets, and stops the threads. */
     @Override
     public void close() {
+        var unused = channels.close();
         threads.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly();
     }
 
@@ -122,6 +130,7 @@ final class Ports implements AutoCloseable {
         @Override
         protected void initChannel(Channel channel) {
             channel.pipeline().addLast(Objects.requireNonNull(firstHandler).apply(slots.register(channel)));
+            channels.add(channel);
         }
     }
 

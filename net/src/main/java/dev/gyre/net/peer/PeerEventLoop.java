@@ -32,8 +32,6 @@ public final class PeerEventLoop implements SocketPoller {
     /** Keeps a wake-up whose task was run by {@link #poll} for the next {@link #await}. */
     private boolean isWoken;
 
-    private final Runnable wakeUp = () -> isWoken = true;
-
     /** Creates a loop that only {@code thread} may run. */
     public PeerEventLoop(Thread thread) {
         this.loop = new ManualIoEventLoop(thread, NioIoHandler.newFactory());
@@ -66,7 +64,7 @@ public final class PeerEventLoop implements SocketPoller {
     public void wake() {
         if (!loop.inEventLoop()) {
             try {
-                loop.execute(wakeUp);
+                loop.execute(() -> isWoken = true);
             } catch (RejectedExecutionException e) {
                 // The loop has shut down, and never waits again.
             }

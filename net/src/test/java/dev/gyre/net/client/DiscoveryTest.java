@@ -162,6 +162,17 @@ class DiscoveryTest {
     }
 
     @Test
+    void clientThatIsClosedOnItsOwnThreadClosesAllConnections() {
+        start("n0", "n1");
+        publish("n0", "n1");
+        var client = client(DISCOVERING);
+        assertThat(servedBy(client, new Write("n1"))).isEqualTo("n1");
+        client.eventLoop().execute(client::close);
+        awaitClients("n0", 0);
+        awaitClients("n1", 0);
+    }
+
+    @Test
     void peersAreTheMembersOfAServiceThatPublishesNone() {
         start("n1");
         start(NetSettings.of("n0").withPeers("n1=" + address("n1")), NetOptions.DEFAULT);
