@@ -1,15 +1,18 @@
 package dev.gyre.net;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.channel.HostResolver;
+import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.client.CallDispatcher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
 
 /**
  * A client of a service that runs on one or more nodes. It finds a node that can serve, and fails over to another when
@@ -52,7 +55,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>The client moves to the next address if a node cannot be reached, is slow to answer the ping, or refuses a request
  * with {@link ErrorCode#TEMPORARILY_UNAVAILABLE}. If the text of such a refusal begins with a node's id and the word
  * {@code leads}, as in {@code "n1 leads"}, the client moves to that node, provided that it is among the client's
- * addresses. Gyre's Raft services refuse in this way when a request has to go to the leader.
+ * given or {@linkplain NetClientOptions#withDiscovery discovered} addresses. Gyre's Raft services refuse in this way when a request has to go to the leader.
  *
  * <p>A follower also tells the client when it has forwarded a write to the leader. The client then {@linkplain
  * NetClientOptions#withFollowLeader moves there} as soon as the leader answers it.
@@ -87,10 +90,12 @@ public final class NetClient<M> implements AutoCloseable {
      * even if the cluster is down.
      *
      * @param addresses the {@code --listen} addresses of the nodes, separated by commas, such as
-     *     {@code "kv-0:7000,kv-1:7000"}. List all nodes: the client does not discover others.
+     *     {@code "kv-0:7000,kv-1:7000"}. List all nodes, unless the client {@linkplain
+     *     NetClientOptions#withDiscovery discovers} the others.
      * @param payloads the sealed interface of the service's requests and replies
      * @throws IllegalArgumentException if an address is malformed, or {@code payloads} is not a protocol that can be
      *     sent as JSON
+     * @throws IllegalStateException if Netty is older than 4.2.7
      */
     public static <M> NetClient<M> to(String addresses, Class<M> payloads) {
         return to(addresses, payloads, NetClientOptions.DEFAULT);
@@ -105,6 +110,7 @@ public final class NetClient<M> implements AutoCloseable {
      * @param authorities a PEM file with the certificates of the trusted certificate authorities
      * @throws IllegalArgumentException if an address is malformed, the file cannot be used, or {@code payloads} is not
      *     a protocol that can be sent as JSON
+     * @throws IllegalStateException if Netty is older than 4.2.7
      */
     public static <M> NetClient<M> to(String addresses, Class<M> payloads, Path authorities) {
         return to(
@@ -121,8 +127,10 @@ public final class NetClient<M> implements AutoCloseable {
      * @param payloads the sealed interface of the service's requests and replies
      * @throws IllegalArgumentException if an address is malformed, or {@code payloads} is not a protocol that can be
      *     sent as JSON
+     * @throws IllegalStateException if Netty is older than 4.2.7
      */
     public static <M> NetClient<M> to(String addresses, Class<M> payloads, NetClientOptions options) {
+        NettyVersion.check();
         var nodes = Arrays.stream(addresses.split(",", -1))
                 .map(each -> parseAddress(each.strip()))
                 .toList();
@@ -202,6 +210,18 @@ public final class NetClient<M> implements AutoCloseable {
      */
     public CompletableFuture<Outcome<M>> ask(M request, Duration timeout) {
         return dispatcher.start(request, timeout, true);
+    }
+
+    /**
+     * Returns the thread on which this client completes its futures, except those that are complete when they are
+     * returned. Its tasks must not block. It rejects tasks once the client is closed, and only {@link #close} may shut
+     * it down.
+     *
+     * @hidden
+     */
+    @Internal
+    public ScheduledExecutorService eventLoop() {
+        return dispatcher.eventLoop();
     }
 
     /**

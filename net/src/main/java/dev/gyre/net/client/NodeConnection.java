@@ -16,6 +16,7 @@ import dev.gyre.net.gateway.HostRequest;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -51,15 +52,14 @@ import org.jspecify.annotations.Nullable;
  * lines. Either way they are collected in a batch, which is written when the event loop has run its current tasks.
  */
 final class NodeConnection {
-
-    /** The most that {@link #send} adds to the JSON of a request. */
-    static final int MAX_ID_BYTES = idField(Long.MAX_VALUE).length;
-
     /** How long a node counts as responsive. A busy client never probes, and an idle one can afford the round trip. */
     private static final long RESPONSIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** A batch of this size is written immediately, so that the node can start on it. */
     private static final int FULL_BATCH_BYTES = 1 << 16;
+
+    /** A batch exceeds {@link #FULL_BATCH_BYTES} by its last request, which may be large. */
+    private static final int MAX_INITIAL_CAPACITY = 1 << 20;
 
     /** One transmission of a request. It is open until it is answered or abandoned, or its connection closes. */
     record Attempt(NodeConnection connection, long msgId) {}
@@ -79,6 +79,9 @@ final class NodeConnection {
         /** The node has said that the one with this id would serve the client faster. */
         void recommended(NodeConnection from, String nodeId);
 
+        /** The node has announced the members of its cluster. */
+        void announced(NodeConnection from, MemberList members);
+
         /** The node does not accept the client's credentials. */
         void credentialsRejected(RpcError error);
     }
@@ -88,8 +91,8 @@ final class NodeConnection {
         /** Returns whether the request can be sent again, so that a silent connection may be given up. */
         boolean isRepeatable();
 
-        /** A reply has arrived, with a JSON object as its body. */
-        void replied(Attempt attempt, String type, byte[] body);
+        /** A reply has arrived, which is valid only during this call. */
+        void replied(Attempt attempt, ClientFrame reply);
 
         /** The connection has closed before the reply arrived. */
         void lost(Attempt attempt, String reason);
@@ -99,11 +102,13 @@ final class NodeConnection {
      * The settings that all connections of a client share.
      *
      * @param probeTimeout how long connecting and probing may take before the connection is closed
+     * @param discoversMembers whether to subscribe to the members of the cluster
      */
-    record Config(EventLoop loop, ClientCredentials credentials, Duration probeTimeout) {}
+    record Config(EventLoop loop, ClientCredentials credentials, Duration probeTimeout, boolean discoversMembers) {}
 
     private final Address address;
     private final InetAddress ip;
+    private final @Nullable String expectedId;
     private final Config config;
     private final Listener listener;
     private final Map<Long, ReplyHandler> open = new LinkedHashMap<>();
@@ -118,7 +123,9 @@ final class NodeConnection {
     /** The initial capacity of the next batch, which is likely to be as large. */
     private int lastBatchBytes;
 
-    private boolean usesFrames;
+    /** The newest version of {@link ClientFrame} that the node reads, or 0 if it reads only lines. */
+    private int frameVersion;
+
     private long lastId;
     private long authenticationId = -1;
     private long probeId = -1;
@@ -127,8 +134,15 @@ final class NodeConnection {
     private boolean isPingUnknown;
     private boolean isRetired;
     private String nodeId = "";
+    private @Nullable MemberList members;
 
-    NodeConnection(Address address, InetAddress ip, Config config, Listener listener) {
+    /**
+     * Creates a connection that is not open yet.
+     *
+     * @param expectedId the id of the only node to accept at this address, or null to accept any
+     */
+    NodeConnection(Address address, InetAddress ip, @Nullable String expectedId, Config config, Listener listener) {
+        this.expectedId = expectedId;
         this.address = address;
         this.ip = ip;
         this.config = config;
@@ -138,6 +152,16 @@ final class NodeConnection {
     /** Returns the node's id, or an empty string if it has never answered. */
     String nodeId() {
         return nodeId;
+    }
+
+    /** Returns the members that the node has last announced since the connection was opened, or null. */
+    @Nullable MemberList members() {
+        return members;
+    }
+
+    /** Returns whether the connection is open, and the node has answered on it. */
+    boolean isConnected() {
+        return hasAnswered;
     }
 
     boolean isResponsive() {
@@ -190,7 +214,8 @@ final class NodeConnection {
         var created = connecting.channel();
         channel = created;
         isPingUnknown = false;
-        usesFrames = false;
+        frameVersion = 0;
+        members = null;
         connecting.addListener((ChannelFuture connected) -> {
             if (connected.isSuccess()) {
                 config.credentials().token().ifPresent(token -> authenticate(created, token));
@@ -234,31 +259,21 @@ final class NodeConnection {
         Channels.send(to, (message + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
-    private static byte[] idField(long msgId) {
-        return ("{\"msg_id\":" + msgId + ",").getBytes(StandardCharsets.US_ASCII);
-    }
-
     /**
      * Sends a request to a node that {@link #isResponsive}.
      *
-     * @param json a JSON object without {@code msg_id}
+     * @throws RpcError if the request is too large or cannot be serialized; nothing is sent then
      */
-    Attempt send(String type, byte[] json, ReplyHandler handler) {
+    Attempt send(RequestBody request, ReplyHandler handler) {
         var attempt = new Attempt(this, ++lastId);
-        open.put(attempt.msgId(), handler);
         var out = batch;
         if (out == null) {
             out = Channels.ALLOCATOR.ioBuffer(lastBatchBytes);
             batch = out;
             config.loop().execute(this::flush);
         }
-        if (usesFrames && ClientFrame.supports(type)) {
-            new ClientFrame(attempt.msgId(), type, json).writeTo(out);
-        } else {
-            out.writeBytes(idField(attempt.msgId()))
-                    .writeBytes(json, 1, json.length - 1)
-                    .writeByte('\n');
-        }
+        request.writeTo(out, attempt.msgId(), frameVersion);
+        open.put(attempt.msgId(), handler);
         if (out.readableBytes() >= FULL_BATCH_BYTES) {
             flush();
         }
@@ -269,7 +284,7 @@ final class NodeConnection {
         var full = batch;
         if (full != null) {
             batch = null;
-            lastBatchBytes = Math.min(full.readableBytes(), 2 * FULL_BATCH_BYTES);
+            lastBatchBytes = Math.min(full.readableBytes(), MAX_INITIAL_CAPACITY);
             Channels.send(Objects.requireNonNull(channel), full);
         }
     }
@@ -285,7 +300,7 @@ final class NodeConnection {
     void retire() {
         isRetired = true;
         if (open.isEmpty()) {
-            close("its name no longer has this IP address");
+            close("its address is no longer in use");
         }
     }
 
@@ -330,6 +345,12 @@ final class NodeConnection {
         long id = body.path("in_reply_to").asLong();
         var type = body.path("type").asText();
         int code = type.equals(ErrorBody.TYPE) ? body.path("code").asInt(-1) : -1;
+        if (type.equals(HostRequest.MEMBERS.replyType()) && config.discoversMembers() && hasAnswered) {
+            var list = MemberList.parse(message, ip);
+            members = list;
+            listener.announced(this, list);
+            return;
+        }
         if (id == authenticationId || id == 0) {
             // A message that the service has pushed is ignored. An older node does not know how to authenticate, and
             // admits every client.
@@ -346,19 +367,31 @@ final class NodeConnection {
             close(body.path("text").asText()); // the node is full or stopping, and may close the connection any time
             return;
         }
-        nodeId = message.path("src").asText(nodeId);
+        var sender = message.path("src").asText(nodeId);
+        if (expectedId != null && !expectedId.equals(sender)) {
+            close("the node there is " + sender + ", not " + expectedId);
+            return;
+        }
+        nodeId = sender;
         isPingUnknown |= id == probeId && code == ErrorCode.NOT_SUPPORTED.value();
-        usesFrames |= id == probeId && body.path(ClientProtocol.FRAMES_FIELD).asInt() >= ClientFrame.VERSION;
-        receive(id, type, TrustedJson.write(body));
+        if (id == probeId) {
+            frameVersion = Math.max(
+                    frameVersion, body.path(ClientProtocol.FRAMES_FIELD).asInt());
+            if (config.discoversMembers() && members == null && frameVersion >= ClientProtocol.MEMBERS_SINCE) {
+                // This precedes all requests, so the members are known before any of them is redirected.
+                write(Objects.requireNonNull(channel), body(HostRequest.MEMBERS.type(), ++lastId));
+            }
+        }
+        receive(new ClientFrame(id, type, Unpooled.wrappedBuffer(TrustedJson.write(body))));
     }
 
-    private void receive(long id, String type, byte[] body) {
+    private void receive(ClientFrame reply) {
         hasAnswered = true;
         heardNanos = System.nanoTime();
-        var handler = open.remove(id);
+        var handler = open.remove(reply.id());
         boolean wasProbing = endProbe();
         if (handler != null) {
-            handler.replied(new Attempt(this, id), type, body);
+            handler.replied(new Attempt(this, reply.id()), reply);
         }
         if (isRetired) {
             retire();
@@ -370,7 +403,9 @@ final class NodeConnection {
     private void connectionRefused(RpcError error) {
         boolean isAboutCredentials =
                 error.code().equals(ErrorCode.UNAUTHENTICATED) || error.code().equals(ErrorCode.PERMISSION_DENIED);
-        if (isAboutCredentials && !hasAnswered) { // after a revocation, a new connection may present new ones
+        boolean mayBeStranger = expectedId != null && nodeId.isEmpty();
+        // After a revocation, a new connection may present new credentials.
+        if (isAboutCredentials && !hasAnswered && !mayBeStranger) {
             listener.credentialsRejected(error);
         }
         close(error.text());
@@ -393,7 +428,7 @@ final class NodeConnection {
 
         @Override
         protected @Nullable Object decode(ChannelHandlerContext context, ByteBuf in) throws Exception {
-            return usesFrames && ClientFrame.isNext(in) ? ClientFrame.read(in) : super.decode(context, in);
+            return frameVersion > 0 && ClientFrame.isNext(in) ? ClientFrame.read(in) : super.decode(context, in);
         }
     }
 
@@ -404,7 +439,7 @@ final class NodeConnection {
                 return;
             }
             if (reply instanceof ClientFrame frame) {
-                receive(frame.id(), frame.type(), frame.body());
+                receive(frame);
                 return;
             }
             try {

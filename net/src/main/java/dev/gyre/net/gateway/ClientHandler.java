@@ -185,11 +185,11 @@ final class ClientHandler extends SimpleChannelInboundHandler<Object> implements
 
     /** Reads a frame, which only a client that has been admitted can send. */
     private void read(ClientFrame frame) {
-        replies.useFrames();
+        replies.received(frame);
         if (rejection != null) {
             sendError(ClientId.DEFAULT_NAME, OptionalLong.of(frame.id()), rejection);
         } else {
-            request(gateway.read(frame, lineNumber), frame.body().length);
+            request(gateway.read(frame, lineNumber), frame.content().readableBytes());
         }
     }
 
@@ -266,12 +266,11 @@ final class ClientHandler extends SimpleChannelInboundHandler<Object> implements
             sendError(message.src(), message.msgId(), notAdmitted());
             return;
         }
-        boolean offersFrames = isAdmitted && HostRequest.PING.is(message.type());
-        if (offersFrames) {
+        if (isAdmitted && HostRequest.PING.is(message.type())) {
             decoder.acceptFrames();
         }
-        var refusal = gateway.submit(
-                new ClientMessage(idOf(message.src()), principal, message, offersFrames), bytes, throttle);
+        var refusal =
+                gateway.submit(new ClientMessage(idOf(message.src()), principal, message, isAdmitted), bytes, throttle);
         if (refusal.isPresent()) {
             sendError(message.src(), message.msgId(), refusal.get());
         } else if (message.inReplyTo().isEmpty()) {

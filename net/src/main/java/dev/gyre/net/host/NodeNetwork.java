@@ -12,6 +12,7 @@ import dev.gyre.net.channel.Endpoint;
 import dev.gyre.net.channel.NodeInbox;
 import dev.gyre.net.gateway.ClientEndpoint;
 import dev.gyre.net.gateway.ClientGateway;
+import dev.gyre.net.gateway.MemberAnnouncer;
 import dev.gyre.net.gateway.ReplyWriter;
 import dev.gyre.net.http.HttpEndpoint;
 import dev.gyre.net.http.NodeReport;
@@ -87,7 +88,7 @@ final class NodeNetwork implements AutoCloseable {
     void start(NodeReport report) {
         var main = ProtocolDetector.between(
                 new PeerEndpoint(peers, inbox, security, log),
-                new ClientEndpoint(clients, security, log, peerLoop),
+                new ClientEndpoint(clients, security, log, peerLoop.eventLoop()),
                 log);
         accept(mainPort, true, main);
         // A browser that is asked for a certificate prompts its user, so HTTP asks only if one could be accepted.
@@ -148,6 +149,10 @@ final class NodeNetwork implements AutoCloseable {
 
     ReplyWriter newReplyWriter() {
         return new ReplyWriter(clients, log);
+    }
+
+    MemberAnnouncer newMemberAnnouncer() {
+        return new MemberAnnouncer(clients, peers::memberAddresses);
     }
 
     /** Refuses further messages, and closes the main port. Open requests are still answered, and so are probes. */

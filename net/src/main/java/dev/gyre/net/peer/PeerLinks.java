@@ -11,6 +11,7 @@ import dev.gyre.net.channel.HostResolver;
 import dev.gyre.net.channel.RateLimitedLog;
 import dev.gyre.net.security.NodeSecurity;
 import io.netty.channel.Channel;
+import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -70,7 +72,8 @@ public final class PeerLinks implements PeerDirectory {
     }
 
     private final NetSettings settings;
-    private final PeerEventLoop loop;
+    private final PeerEventLoop poller;
+    private final EventLoop loop;
     private final Hello own;
     private final PeerConnector connector;
     private final SplittableRandom random = new SplittableRandom(System.nanoTime());
@@ -91,6 +94,7 @@ public final class PeerLinks implements PeerDirectory {
     private final List<Watcher> watchers = new ArrayList<>();
     private final AtomicLong duplicateIds = new AtomicLong();
     private final RateLimitedLog warnings = new RateLimitedLog(log);
+    private boolean mayMembersHaveChanged;
     private boolean isClosed;
 
     /**
@@ -99,9 +103,10 @@ public final class PeerLinks implements PeerDirectory {
      * @param listening the address of the node's main port, with the number that the operating system chose
      */
     public PeerLinks(
-            NetSettings settings, NetOptions options, Address listening, NodeSecurity security, PeerEventLoop loop) {
+            NetSettings settings, NetOptions options, Address listening, NodeSecurity security, PeerEventLoop poller) {
         this.settings = settings;
-        this.loop = loop;
+        this.poller = poller;
+        this.loop = poller.eventLoop();
         var advertised = options.advertise().or(() -> ownEntry(settings));
         this.own = Hello.of(settings.cluster(), settings.nodeId(), random.nextLong(), listening, advertised);
         this.connector = new PeerConnector(own, security, loop);
@@ -135,6 +140,27 @@ public final class PeerLinks implements PeerDirectory {
                 : Optional.empty();
     }
 
+    /**
+     * Returns the known addresses of the members by node id, starting with this node if it is one. Without a published
+     * membership, the members are this node and the peers to which it has a permanent link.
+     */
+    public Map<String, String> memberAddresses() {
+        var ids = new ArrayList<>(new TreeSet<>(membersByGroup.isEmpty() ? listed.keySet() : groupCounts.keySet()));
+        if (isMember(settings.nodeId())) {
+            ids.addFirst(settings.nodeId());
+        }
+        var members = new LinkedHashMap<String, String>();
+        ids.forEach(id -> addressOf(id).ifPresent(address -> members.putIfAbsent(id, address)));
+        return members;
+    }
+
+    /** Returns whether {@link #memberAddresses} may have changed since the last call of this method. */
+    public boolean pollMemberChange() {
+        boolean isChanged = mayMembersHaveChanged;
+        mayMembersHaveChanged = false;
+        return isChanged;
+    }
+
     /** Returns the address that others should store. At a wildcard, that is the stored one, or else a guess. */
     private Address ownAddress() {
         return own.advertised()
@@ -145,6 +171,7 @@ public final class PeerLinks implements PeerDirectory {
 
     @Override
     public void publish(String group, Collection<String> members, Map<String, String> published) {
+        mayMembersHaveChanged = true;
         published.forEach((member, address) -> {
             try {
                 if (addresses(member).publish(PeerAddresses.parse(address))) {
@@ -269,6 +296,7 @@ public final class PeerLinks implements PeerDirectory {
     }
 
     private void updateListing(String peer) {
+        mayMembersHaveChanged = true;
         var link = links.get(peer);
         synchronized (watchers) {
             if (link != null && (link.isConnected() || isPermanent(peer))) {
@@ -374,7 +402,7 @@ public final class PeerLinks implements PeerDirectory {
             }
             link.close();
         }
-        loop.shutDownAfter(closing.newCloseFuture(), timeout);
+        poller.shutDownAfter(closing.newCloseFuture(), timeout);
         connector.close();
     }
 
