@@ -44,10 +44,18 @@ public abstract class ClientBench extends AbstractBenchCommand {
     @Option(names = "--starts", description = "Starts and failovers that are timed in each round. Default: 5.")
     private int starts = 5;
 
-    @Option(names = "--jvm", paramLabel = "OPTION", description = "An additional option for the servers' JVMs.")
+    @Option(
+            names = "--jvm",
+            paramLabel = "OPTION",
+            description = "An additional option for the servers' JVMs. In it, " + JvmOptions.PROCESS
+                    + " stands for the contender and the server, as in -XX:StartFlightRecording:filename=/tmp/"
+                    + JvmOptions.PROCESS + ".jfr.")
     private List<String> jvmOptions = new ArrayList<>();
 
-    @Option(names = "--client-jvm", paramLabel = "OPTION", description = "An additional option for the client's JVM.")
+    @Option(
+            names = "--client-jvm",
+            paramLabel = "OPTION",
+            description = "An additional option for the client's JVM, written as for --jvm.")
     private List<String> clientJvmOptions = new ArrayList<>();
 
     @Option(names = "--dir", description = "The parent of the servers' folders. Default: the temporary folder.")
@@ -133,7 +141,7 @@ public abstract class ClientBench extends AbstractBenchCommand {
     private void run(Trial trial, Report report) throws IOException, InterruptedException {
         var name = trial.contender().name();
         var options = new ArrayList<>(trial.contender().clientJvmOptions());
-        options.addAll(clientJvmOptions);
+        options.addAll(JvmOptions.forProcess(clientJvmOptions, trial.contender(), "client"));
         var command = ChildJvm.command(name, options, trial);
         var words = command.command();
         int classPath = words.indexOf("-cp") + 1;

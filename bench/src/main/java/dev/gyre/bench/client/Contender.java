@@ -19,6 +19,11 @@ public interface Contender extends Serializable {
         return List.of();
     }
 
+    /** Returns how many servers are processes. They have the lowest indexes, and the client embeds the others. */
+    default int serverProcesses() {
+        return Layout.SERVERS;
+    }
+
     /** Returns the command that runs one server. */
     ProcessBuilder server(int index, Layout layout);
 

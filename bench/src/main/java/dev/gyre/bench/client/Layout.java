@@ -10,6 +10,7 @@ import java.util.OptionalInt;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The folder, loopback ports and extra options of the servers of one cluster.
@@ -27,7 +28,7 @@ public record Layout(Path folder, List<Integer> ports, List<String> jvmOptions) 
     private static final int PORTS_PER_SERVER = 5;
 
     /** Returns a layout with ports that were free a moment ago. */
-    static Layout withFreePorts(Path folder, List<String> jvmOptions) throws IOException {
+    public static Layout withFreePorts(Path folder, List<String> jvmOptions) throws IOException {
         List<ServerSocket> sockets = new ArrayList<>();
         try {
             while (sockets.size() < SERVERS * PORTS_PER_SERVER) {
@@ -40,6 +41,18 @@ public record Layout(Path folder, List<Integer> ports, List<String> jvmOptions) 
                 socket.close();
             }
         }
+    }
+
+    /** Returns the layout that {@link #toArguments} has written, without JVM options. */
+    public static Layout fromArguments(List<String> arguments) {
+        var ports = arguments.stream().skip(1).map(Integer::valueOf).toList();
+        return new Layout(Path.of(arguments.getFirst()), ports, List.of());
+    }
+
+    /** Returns the folder and the ports as arguments for a server's process. */
+    public List<String> toArguments() {
+        return Stream.concat(Stream.of(folder.toString()), ports.stream().map(String::valueOf))
+                .toList();
     }
 
     /** Returns a description of each server, joined by a separator. */
@@ -61,7 +74,12 @@ public record Layout(Path folder, List<Integer> ports, List<String> jvmOptions) 
 
     /** Returns the port at which a server accepts clients. */
     public int port(int server) {
-        return ports.get(server * PORTS_PER_SERVER);
+        return port(server, 0);
+    }
+
+    /** Returns one of the ports of a server. Port 0 is the one for clients. */
+    public int port(int server, int port) {
+        return ports.get(server * PORTS_PER_SERVER + port);
     }
 
     /** Returns the host and port at which a server accepts clients. */
@@ -71,13 +89,17 @@ public record Layout(Path folder, List<Integer> ports, List<String> jvmOptions) 
 
     /** Returns the host and one of the ports of a server. Port 0 is the one for clients. */
     public String address(int server, int port) {
-        return HOST + ":" + ports.get(server * PORTS_PER_SERVER + port);
+        return HOST + ":" + port(server, port);
+    }
+
+    /** Returns the ids and addresses of all servers, as a Gyre node expects its peers. */
+    public String peers() {
+        return join(",", server -> id(server) + "=" + address(server));
     }
 
     /** Returns the flags that make a Gyre node one of the servers. */
     public List<String> nodeFlags(int server) {
-        var peers = join(",", each -> id(each) + "=" + address(each));
         return List.of(
-                "--node", id(server), "--listen", address(server), "--peers", peers, "--data-dir", folder.toString());
+                "--node", id(server), "--listen", address(server), "--peers", peers(), "--data-dir", folder.toString());
     }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
 /** The samples of all contenders and rounds, printed as a table and as ratios beside their targets. */
 final class Report {
     private static final String LABEL = "%-28s %-23s";
-    private static final String CELL = " %14s";
+    private static final String CELL = " %16s";
 
     private final Map<String, List<Sample>> samples = new LinkedHashMap<>();
     private final Map<String, String> failures = new LinkedHashMap<>();

@@ -28,9 +28,10 @@ public final class Servers implements AutoCloseable {
 
     /** Starts the processes, without waiting for them. */
     void start(Contender contender) throws IOException {
-        for (int i = 0; i < Layout.SERVERS; i++) {
+        for (int i = 0; i < contender.serverProcesses(); i++) {
+            var options = JvmOptions.forProcess(layout.jvmOptions(), contender, Layout.id(i));
             processes.add(contender
-                    .server(i, layout)
+                    .server(i, new Layout(layout.folder(), layout.ports(), options))
                     .redirectErrorStream(true)
                     .redirectOutput(log(i).toFile())
                     .start());
@@ -54,10 +55,10 @@ public final class Servers implements AutoCloseable {
         await(this::isListening);
     }
 
-    /** Waits until all servers are ready. */
+    /** Waits until all server processes are ready. */
     public void await(Readiness readiness) throws IOException, InterruptedException {
         long start = System.nanoTime();
-        for (int i = 0; i < Layout.SERVERS; i++) {
+        for (int i = 0; i < processes.size(); i++) {
             while (!readiness.isReady(i)) {
                 if (!processes.get(i).isAlive()) {
                     throw new IOException(Layout.id(i) + " has ended with exit code "
