@@ -1,0 +1,76 @@
+package dev.gyre.bench.client.counter;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.Serializable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.spi.ToolProvider;
+
+/**
+ * A JVM that is started as {@code docs/guide/fast-start.md} recommends, with the options for servers and a trained AOT
+ * cache.
+ *
+ * @param jars the class path
+ * @param cache the path of the AOT cache
+ */
+record PreparedJvm(String jars, String cache) implements Serializable {
+    private static final Path SERVER_OPTIONS = Path.of("maelstrom-bin", "server.options");
+
+    /** A flight recording adds this option, and a JVM refuses a cache that was trained with other modules. */
+    private static final String RECORDER_MODULE = "--add-modules=jdk.jfr";
+
+    /** Builds the cache in a folder by running a program that ends by itself. */
+    static PreparedJvm train(Path folder, List<String> options, Class<?> main, List<String> arguments)
+            throws IOException, InterruptedException {
+        System.err.println("training an AOT cache with " + main.getSimpleName());
+        var cache = folder.resolve("counter.aot");
+        var jvm = new PreparedJvm(packClassPath(folder), cache.toString());
+        var log = folder.resolve("training.log");
+        int status = jvm.java(List.of("-XX:AOTCacheOutput=" + cache), options, main, arguments)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start()
+                .waitFor();
+        if (status != 0 || !Files.exists(cache)) {
+            throw new IOException("the training run, which needs JDK 25 or later, failed:\n" + Files.readString(log));
+        }
+        return jvm;
+    }
+
+    /** Returns this JVM's class path with its folders packed as jars, since only classes from jars are cached. */
+    private static String packClassPath(Path folder) throws IOException {
+        var tool = ToolProvider.findFirst("jar").orElseThrow();
+        List<String> jars = new ArrayList<>();
+        for (var entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            var jar = entry;
+            if (Files.isDirectory(Path.of(entry))) {
+                jar = folder.resolve(jars.size() + ".jar").toString();
+                if (tool.run(System.out, System.err, "--create", "--file", jar, "-C", entry, ".") != 0) {
+                    throw new IOException("cannot pack " + entry + " as " + jar);
+                }
+            }
+            jars.add(jar);
+        }
+        return String.join(File.pathSeparator, jars);
+    }
+
+    /** Returns the command that runs a class with the cache. */
+    ProcessBuilder command(List<String> options, Class<?> main, List<String> arguments) {
+        // With AOTMode=on, a JVM that cannot use the cache fails, and so is not measured without it.
+        return java(List.of("-XX:AOTCache=" + cache, "-XX:AOTMode=on"), options, main, arguments);
+    }
+
+    private ProcessBuilder java(
+            List<String> cacheOptions, List<String> options, Class<?> main, List<String> arguments) {
+        var java = Path.of(System.getProperty("java.home"), "bin", "java");
+        var words = new ArrayList<>(List.of(java.toString(), "@" + SERVER_OPTIONS, RECORDER_MODULE));
+        words.addAll(cacheOptions);
+        words.addAll(options);
+        words.addAll(List.of("-cp", jars, main.getName()));
+        words.addAll(arguments);
+        return new ProcessBuilder(words);
+    }
+}
