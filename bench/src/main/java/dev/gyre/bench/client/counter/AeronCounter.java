@@ -21,9 +21,10 @@ import org.agrona.concurrent.YieldingIdleStrategy;
 /**
  * Three {@link AeronNode}s and an {@link AeronConnection}, whose threads all wait for work in the same way.
  *
+ * @param threading the assignment of a member's components to threads
  * @param sharedMemory a folder in memory for the buffers of the media drivers
  */
-record AeronCounter(Idle idle, String sharedMemory) implements Contender {
+record AeronCounter(Threading threading, Idle idle, String sharedMemory) implements Contender {
     /** The options of every process. Agrona needs the first, and the second is from Aeron's settings for throughput. */
     private static final List<String> OPTIONS =
             List.of("--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED", "-Dagrona.disable.bounds.checks=true");
@@ -36,6 +37,21 @@ record AeronCounter(Idle idle, String sharedMemory) implements Contender {
 
     /** About the shortest sleep that Linux offers. */
     private static final int SLEEP_MICROS = 50;
+
+    /** The number of polling threads in a member. Fewer threads may be faster where they have to share cores. */
+    enum Threading {
+        /** The media driver, the archive, the consensus module and the service each have a thread. */
+        FOUR("aeron-"),
+
+        /** The consensus module's thread also runs the media driver. */
+        THREE("aeron-3-");
+
+        private final String prefix;
+
+        Threading(String prefix) {
+            this.prefix = prefix;
+        }
+    }
 
     /** Aeron's threads poll for work. Which way to wait between polls is best depends on the load and the machine. */
     enum Idle {
@@ -53,9 +69,20 @@ record AeronCounter(Idle idle, String sharedMemory) implements Contender {
         }
     }
 
+    /** Returns all combinations of threading and idle strategy. */
+    static List<AeronCounter> variants(Path sharedMemory) {
+        List<AeronCounter> variants = new ArrayList<>();
+        for (var threading : Threading.values()) {
+            for (var idle : Idle.values()) {
+                variants.add(new AeronCounter(threading, idle, sharedMemory.toString()));
+            }
+        }
+        return variants;
+    }
+
     @Override
     public String name() {
-        return "aeron-" + idle.name().toLowerCase(Locale.ROOT);
+        return threading.prefix + idle.name().toLowerCase(Locale.ROOT);
     }
 
     @Override
@@ -69,10 +96,10 @@ record AeronCounter(Idle idle, String sharedMemory) implements Contender {
         options.addAll(OPTIONS);
         var arguments = new ArrayList<>(List.of(
                 Integer.toString(index),
+                threading.name(),
                 idle.name(),
-                buffers(layout).toString(),
-                layout.folder().toString()));
-        layout.ports().forEach(port -> arguments.add(port.toString()));
+                buffers(layout).toString()));
+        arguments.addAll(layout.toArguments());
         return ChildJvm.command(options, AeronNode.class, arguments);
     }
 

@@ -26,7 +26,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NoOpLock;
@@ -34,8 +33,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of an Aeron cluster that counts commands, as {@link CounterNode} does. The media driver, the archive, the
- * consensus module and the service each have one thread, and the archive syncs what it records.
+ * A member of an Aeron cluster that counts commands, as {@link CounterNode} does. It has three or four
+ * {@linkplain AeronCounter.Threading polling threads}, and its archive syncs what it records.
  *
  * <p>A command is answered with the new count. Only the leader can reply, so a message of any other length makes each
  * member write its digest to a file.
@@ -59,18 +58,17 @@ public final class AeronNode implements ClusteredService {
         digestFile = digestFile(index, layout);
     }
 
-    /** Starts a member. The arguments are its index, its idle strategy, two folders, and the ports of all members. */
+    /** Starts a member. The arguments are its index, threading, idle strategy and folder for buffers, and the layout. */
     public static void main(String[] args) {
         int index = Integer.parseInt(args[0]);
-        var idle = AeronCounter.Idle.valueOf(args[1]);
-        var buffers = Path.of(args[2], Layout.id(index));
-        var ports = Stream.of(args).skip(4).map(Integer::valueOf).toList();
-        var layout = new Layout(Path.of(args[3]), ports, List.of());
+        var threading = AeronCounter.Threading.valueOf(args[1]);
+        var idle = AeronCounter.Idle.valueOf(args[2]);
+        var buffers = Path.of(args[3], Layout.id(index));
+        var layout = Layout.fromArguments(List.of(args).subList(4, args.length));
         var data = layout.folder().resolve(Layout.id(index));
         var anyPort = AeronCounter.channel("|endpoint=" + Layout.HOST + ":0");
 
-        var driver =
-                AeronCounter.driver(buffers).threadingMode(ThreadingMode.SHARED).sharedIdleStrategy(idle.strategy());
+        var driver = AeronCounter.driver(buffers);
         var archive = new Archive.Context()
                 .aeronDirectoryName(buffers.toString())
                 .archiveDir(data.resolve("archive").toFile())
@@ -107,7 +105,14 @@ public final class AeronNode implements ClusteredService {
                 .errorHandler(Throwable::printStackTrace)
                 .idleStrategySupplier(idle::strategy);
         // Their threads keep the process alive until it is killed.
-        ClusteredMediaDriver.launch(driver, archive, consensus);
+        switch (threading) {
+            case FOUR ->
+                ClusteredMediaDriver.launch(
+                        driver.threadingMode(ThreadingMode.SHARED).sharedIdleStrategy(idle.strategy()),
+                        archive,
+                        consensus);
+            case THREE -> AeronInvokedDriver.launch(driver, archive, consensus, idle);
+        }
         ClusteredServiceContainer.launch(service);
     }
 

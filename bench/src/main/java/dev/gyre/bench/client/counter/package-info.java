@@ -1,4 +1,4 @@
-/** A replicated counter on {@code RaftService} compared with one on Aeron Cluster, each under a remote client's load. */
+/** A replicated counter on {@code Replica} and on {@code RaftService}, compared with one on Aeron Cluster. */
 @NullMarked
 package dev.gyre.bench.client.counter;
 
