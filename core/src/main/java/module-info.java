@@ -16,6 +16,7 @@ module dev.gyre.core {
     requires com.fasterxml.jackson.datatype.jdk8;
     requires com.fasterxml.jackson.module.paramnames;
     requires java.naming;
+    requires jdk.unsupported;
     requires org.jctools.core;
     requires org.slf4j;
 

@@ -40,8 +40,16 @@ final class Captures extends ObjectOutputStream {
 
     /** Returns whether {@code value} refers, directly or not, to an object that {@code isSought} accepts. */
     static boolean reaches(Object value, Predicate<Object> isSought) {
+        return reaches(value, isSought, reached -> false);
+    }
+
+    /** Works like {@link #reaches(Object, Predicate)}, but ignores the paths through objects that are barriers. */
+    static boolean reaches(Object value, Predicate<Object> isSought, Predicate<Object> isBarrier) {
         List<Object> found = new ArrayList<>();
         var unused = visit(value, OutputStream.nullOutputStream(), reached -> {
+            if (isBarrier.test(reached)) {
+                return false;
+            }
             if (isSought.test(reached)) {
                 found.add(reached);
             }

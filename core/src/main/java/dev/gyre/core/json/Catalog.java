@@ -116,7 +116,11 @@ final class Catalog {
     /** The classes that are stored under another name than their own. */
     private final Map<Class<?>, String> aliases;
 
-    Catalog(List<Class<?>> roots, Object initial, Map<Class<?>, String> aliases) {
+    /** The classes whose instances are not created as Jackson would. */
+    private final Map<Class<?>, Creation> creations;
+
+    Catalog(List<Class<?>> roots, Object initial, Map<Class<?>, String> aliases, Map<Class<?>, Creation> creations) {
+        this.creations = new LinkedHashMap<>(creations);
         this.aliases = new LinkedHashMap<>(aliases);
         this.aliases.forEach((type, name) -> classes.put(name, type));
         SCALARS.forEach(this::add);
@@ -175,6 +179,10 @@ final class Catalog {
 
     boolean has(Class<?> type) {
         return classes.get(type.getName()) == type;
+    }
+
+    Creation creationOf(Class<?> type) {
+        return creations.getOrDefault(type, Creation.BY_JACKSON);
     }
 
     String nameOf(Class<?> type) {

@@ -68,13 +68,15 @@ final class Members {
      * @param accessor the record's accessor, if the field itself is closed to reflection
      * @param jsonName the field's name in JSON; null if Jackson does not both write and read it
      * @param isCustom whether annotations decide the form of its value
+     * @param aliases the names that it had in earlier programs
      */
     record Member(
             Field field,
             @Nullable Method accessor,
             JavaType type,
             @Nullable String jsonName,
-            boolean isCustom) {
+            boolean isCustom,
+            List<String> aliases) {
         String name() {
             return field.getName();
         }
@@ -82,6 +84,11 @@ final class Members {
         /** Returns the name under which a {@link Shape} describes the field. */
         String key() {
             return jsonName == null ? name() : jsonName;
+        }
+
+        /** Returns whether a snapshot may store the field under this name. */
+        boolean isStoredAs(String name) {
+            return key().equals(name) || aliases.contains(name);
         }
 
         JavaType typeIn(JavaType owner) {
@@ -106,11 +113,14 @@ final class Members {
     }
 
     private final List<Member> all = new ArrayList<>();
+    private final List<Member> transients = new ArrayList<>();
+    private final List<String> ignored;
     private final boolean overridesEquals;
     private final boolean hasOwnForm;
     private boolean isCustom;
     private boolean isComplete = true;
     private boolean hasVariables;
+    private boolean omitsValues;
 
     private Members(Class<?> type) {
         overridesEquals = Arrays.stream(type.getMethods())
@@ -119,7 +129,9 @@ final class Members {
         var javaType = Json.MAPPER.constructType(type);
         var jackson = isJdk(type) || type.isHidden() ? Properties.NONE : Properties.of(javaType);
         isCustom = jackson.isCustom;
+        ignored = jackson.ignored;
         for (Class<?> owner = type; owner != null; owner = owner.getSuperclass()) {
+            omitsValues |= owner.isAnnotationPresent(JsonInclude.class);
             var fields = owner.getDeclaredFields();
             Arrays.sort(fields, Comparator.comparing(Field::getName));
             for (var field : fields) {
@@ -130,6 +142,8 @@ final class Members {
                     isComplete = false;
                 } else if (isState(field) && !jackson.ignored.contains(field.getName())) {
                     add(field, javaType, jackson);
+                } else if (!field.isSynthetic() && open(field)) {
+                    transients.add(new Member(field, null, resolve(field, javaType), null, false, List.of()));
                 }
             }
         }
@@ -203,7 +217,15 @@ final class Members {
         var jsonName = read.isPresent() || owner.isRecordType()
                 ? written.map(BeanPropertyDefinition::getName).orElse(null)
                 : null;
-        all.add(new Member(field, accessor, resolve(field, owner), jsonName, !annotations.isEmpty()));
+        omitsValues |= written.map(BeanPropertyDefinition::getAccessor)
+                .filter(getter -> getter.hasAnnotation(JsonInclude.class))
+                .isPresent();
+        var aliases = read.map(BeanPropertyDefinition::getPrimaryMember)
+                .map(mutator -> mutator.getAnnotation(JsonAlias.class))
+                .or(() -> Optional.ofNullable(field.getAnnotation(JsonAlias.class)))
+                .map(alias -> List.of(alias.value()))
+                .orElse(List.of());
+        all.add(new Member(field, accessor, resolve(field, owner), jsonName, !annotations.isEmpty(), aliases));
     }
 
     private static Optional<BeanPropertyDefinition> find(List<BeanPropertyDefinition> properties, Field field) {
@@ -273,6 +295,37 @@ final class Members {
         return all;
     }
 
+    /** Returns the field that a snapshot stores under a name, or null if there is none. */
+    @Nullable Member storedAs(String name) {
+        Member aliased = null;
+        for (var member : all) {
+            if (member.key().equals(name)) {
+                return member;
+            }
+            aliased = member.isStoredAs(name) ? member : aliased;
+        }
+        return aliased;
+    }
+
+    /** Returns the fields that are not part of the state, because they are transient or ignored by an annotation. */
+    List<Member> transients() {
+        return transients;
+    }
+
+    /** Returns whether the class declares that a name is not part of its state. */
+    boolean ignores(String name) {
+        return ignored.contains(name)
+                || transients.stream().anyMatch(member -> member.name().equals(name));
+    }
+
+    /** Returns whether a snapshot mentions a field whatever its value is, provided that it can hold that value. */
+    boolean isAlwaysStored(Member member) {
+        return !isCustom
+                && !member.isCustom()
+                && !member.field().getDeclaringClass().isRecord()
+                && (member.jsonName() == null || !omitsValues);
+    }
+
     /** Returns whether {@link #all} holds every field: none belongs to the JDK or to a closed module. */
     boolean isComplete() {
         return isComplete;
@@ -286,6 +339,11 @@ final class Members {
     /** Returns whether annotations change how the object is laid out in JSON, so that only Jackson can read it. */
     boolean isCustom() {
         return isCustom;
+    }
+
+    /** Returns whether a field of the state is not final. */
+    boolean hasVariables() {
+        return hasVariables;
     }
 
     boolean overridesEquals() {

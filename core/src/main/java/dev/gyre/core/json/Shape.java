@@ -83,6 +83,21 @@ record Shape(
         return members == null ? PLAIN : members.getOrDefault(key, PLAIN);
     }
 
+    /** Returns this shape with each member under the name that its field has in the present program. */
+    Shape withPresentNames(Members members) {
+        var stored = components != null ? components : fields;
+        if (stored == null
+                || members.all().stream().allMatch(member -> member.aliases().isEmpty())) {
+            return this;
+        }
+        var renamed = new TreeMap<String, Shape>();
+        stored.forEach((name, shape) -> {
+            var member = members.storedAs(name);
+            renamed.put(member == null ? name : member.key(), shape);
+        });
+        return components != null ? ofRecord(kind, renamed) : ofObject(kind, renamed);
+    }
+
     /**
      * Returns the part of an initial state's shape that holds for all later states. The components of a record are
      * final, so the class and comparator of a collection that is reached through records alone never change.

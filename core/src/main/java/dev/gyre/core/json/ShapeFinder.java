@@ -25,7 +25,9 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,8 +38,14 @@ import org.jspecify.annotations.Nullable;
  * kept to explain a failure.
  */
 final class ShapeFinder {
-    /** The shape of a state, and the first value in it that could not be described. */
-    record Found(Shape shape, Optional<String> obstacle) {}
+    /**
+     * The result of a walk.
+     *
+     * @param obstacle the first value that could not be described
+     * @param nulls the {@linkplain FieldSurvey#qualifiedName names} of the fields that are null somewhere, and that
+     *     neither the JSON nor the shape mentions there
+     */
+    record Found(Shape shape, Optional<String> obstacle, SortedSet<String> nulls) {}
 
     /** Marks an object whose walk has begun, so that a reference back to it is recognized. */
     private static final Shape IN_PROGRESS = Shape.ofKind("in progress");
@@ -65,6 +73,7 @@ final class ShapeFinder {
     private final IdentityHashMap<Object, Integer> ids;
     private final IdentityHashMap<Object, Shape> seen = new IdentityHashMap<>();
     private final IdentityHashMap<Comparator<?>, Optional<String>> comparatorNames = new IdentityHashMap<>();
+    private final IdentityHashMap<Members.Member, Class<?>> nulls = new IdentityHashMap<>();
     private @Nullable String obstacle;
 
     private ShapeFinder(Catalog catalog, Trail trail, IdentityHashMap<Object, Integer> ids) {
@@ -82,7 +91,9 @@ final class ShapeFinder {
                 finder = new ShapeFinder(catalog, trail, ids);
                 shape = finder.of(state, declared);
             }
-            return new Found(shape, Optional.ofNullable(finder.obstacle));
+            var nulls = new TreeSet<String>();
+            finder.nulls.forEach((member, owner) -> nulls.add(FieldSurvey.qualifiedName(owner, member)));
+            return new Found(shape, Optional.ofNullable(finder.obstacle), nulls);
         });
     }
 
@@ -137,9 +148,10 @@ final class ShapeFinder {
             return ofContainer(value, items, declared);
         }
         var type = Part.classOf(value);
-        if (type.isHidden() || !IS_READABLE.get(type)) {
+        if (type.isHidden() || !(IS_READABLE.get(type) || catalog.creationOf(type) == Creation.WITHOUT_CONSTRUCTOR)) {
             return blocked("is a " + (type.isHidden() ? "lambda" : type.getName())
-                    + ", which cannot be created from JSON. Keep its data in a record instead");
+                    + ", which cannot be created from JSON. Keep its data in a record instead"
+                    + (type.isHidden() || Members.isJdk(type) ? "" : ", or give it a constructor without parameters"));
         }
         String kind = null;
         if (!isImplied(value, type, declared.getRawClass())) {
@@ -266,11 +278,14 @@ final class ShapeFinder {
     private Shape ofMembers(Object value, @Nullable String kind, JavaType type) {
         var shapes = new TreeMap<String, Shape>();
         for (var member : Members.of(value.getClass()).all()) {
+            var content = member.get(value);
+            if (content == null && (member.isCustom() || value instanceof Record)) {
+                nulls.put(member, value.getClass());
+            }
             if (member.isCustom()) {
                 continue;
             }
             trail.enterField(member.name());
-            var content = member.get(value);
             Shape shape;
             if (value instanceof Record) {
                 shape = of(content, member.typeIn(type));

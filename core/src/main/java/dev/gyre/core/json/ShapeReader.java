@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
+import com.fasterxml.jackson.databind.deser.impl.MethodProperty;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
@@ -29,9 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -213,40 +212,16 @@ final class ShapeReader {
         return items;
     }
 
-    /** The shapes of a container's items, one by one. */
-    private static final class ItemShapes {
-        private final Iterator<Shape.Run> runs;
-        private Shape current = Shape.PLAIN;
-        private int left;
-
-        ItemShapes(Shape container) {
-            runs = container.items() == null
-                    ? Collections.emptyIterator()
-                    : container.items().iterator();
-        }
-
-        Shape next() {
-            if (left == 0 && runs.hasNext()) {
-                var run = runs.next();
-                current = run.shape();
-                left = run.count();
-            }
-            if (left <= 0) {
-                return Shape.PLAIN;
-            }
-            left--;
-            return current;
-        }
-    }
-
     private @Nullable Object readObject(JavaType declared, Shape shape) throws IOException {
-        if ((shape.components() == null && shape.fields() == null) || !in.hasToken(JsonToken.START_OBJECT)) {
+        var raw = declared.getRawClass();
+        boolean isPlain =
+                shape.components() == null && shape.fields() == null && catalog.creationOf(raw) == Creation.BY_JACKSON;
+        if (isPlain || !in.hasToken(JsonToken.START_OBJECT)) {
             return readPlain(declared);
         }
-        var raw = declared.getRawClass();
         var type = raw.isInterface() && raw.isSealed() ? narrow(declared, readTypeName(raw)) : declared;
         return context.findContextualValueDeserializer(type, null) instanceof BeanDeserializer bean
-                ? readMembers(bean, type, shape)
+                ? readMembers(bean, type, shape.withPresentNames(Members.of(type.getRawClass())))
                 : readPlain(type);
     }
 
@@ -262,21 +237,28 @@ final class ShapeReader {
 
     /** Creates the object as Jackson would, and then sets the fields that have a shape. */
     private Object readMembers(BeanDeserializer bean, JavaType type, Shape shape) throws IOException {
-        var members = Members.of(type.getRawClass()).all();
-        var instantiator = bean.getValueInstantiator();
-        Object object = instantiator.canCreateFromObjectWith() ? null : instantiator.createUsingDefault(context);
+        var members = Members.of(type.getRawClass());
+        var creation = catalog.creationOf(type.getRawClass());
+        Object object = creation.begin(bean, context);
         var values = new LinkedHashMap<String, @Nullable Object>();
         for (var name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
             in.nextToken();
             var property = bean.findProperty(name);
-            var own = shape.member(name);
+            if (property == null) {
+                in.skipChildren();
+                continue;
+            }
+            var own = shape.member(property.getName());
+            var member = creation == Creation.BY_JACKSON ? null : members.storedAs(property.getName());
             try {
-                if (property == null) {
-                    in.skipChildren();
-                } else if (!own.isPlain() && own.json() == null) {
-                    values.put(property.getName(), read(typeOf(property, members, type), own));
+                if (!own.isPlain() && own.json() == null) {
+                    values.put(property.getName(), read(typeOf(property, members.all(), type), own));
                 } else if (object == null) {
                     values.put(property.getName(), property.deserialize(in, context));
+                } else if (member != null) {
+                    member.set(
+                            object,
+                            member.isCustom() ? property.deserialize(in, context) : readPlain(member.typeIn(type)));
                 } else {
                     property.deserializeAndSet(in, context, object);
                 }
@@ -286,6 +268,9 @@ final class ShapeReader {
         }
         if (object == null) {
             object = construct(bean, shape, values);
+        }
+        if (creation == Creation.BY_JACKSON && !members.transients().isEmpty()) {
+            callSetters(bean, object, shape, values);
         }
         if (!type.isRecordType()) {
             setFields(object, type, shape, values);
@@ -328,6 +313,19 @@ final class ShapeReader {
             }
         }
         return object;
+    }
+
+    /** Passes the values that have a shape to their setters too, which may derive transient fields from them. */
+    private static void callSetters(
+            BeanDeserializer bean, Object object, Shape shape, Map<String, @Nullable Object> values)
+            throws IOException {
+        for (var value : values.entrySet()) {
+            if (!shape.member(value.getKey()).isPlain()
+                    && bean.findProperty(value.getKey()) instanceof MethodProperty setter
+                    && setter.getType().getRawClass().isInstance(value.getValue())) {
+                setter.set(object, value.getValue());
+            }
+        }
     }
 
     private void setFields(Object object, JavaType type, Shape shape, Map<String, @Nullable Object> values)

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.JavaType;
+import dev.gyre.core.Internal;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.ObjectCodec;
 import dev.gyre.core.codec.PayloadType;
 import dev.gyre.core.codec.TrustedJson;
 import java.io.IOException;
@@ -33,6 +35,9 @@ import java.util.function.Supplier;
  * and their nest mates, and those of the initial state. A snapshot without that field takes the classes and comparators
  * of the record's components from the initial state.
  *
+ * <p>A later program may add fields or remove them. {@link #decode} refuses a snapshot in which one class has both a
+ * field too many and a field too few, because that is how a renamed field looks.
+ *
  * <p>No list of rules can be complete, so {@link #encode} decodes each snapshot again and compares the result with the
  * state, as {@link StateImage} does. This takes time linear in the size of the state, and memory for one more copy of
  * it. {@code docs/reference/state.md} lists what a state may contain. Thread-safe; a state must not change while it is
@@ -49,11 +54,20 @@ public final class StateCodec<S> {
     /** The shape of a snapshot that has none of its own. */
     private final Shape template;
 
-    private StateCodec(Class<S> type, S initial, List<Class<?>> roots, Map<Class<?>, String> aliases) {
+    /** A decoded state, and the fields that its snapshot had. */
+    record Decoded<S>(S state, FieldSurvey fields) {}
+
+    /** Creates a codec without verifying the initial state. */
+    StateCodec(
+            Class<S> type,
+            S initial,
+            List<Class<?>> roots,
+            Map<Class<?>, String> aliases,
+            Map<Class<?>, Creation> creations) {
         this.type = type;
         declared = Json.MAPPER.constructType(type);
         records = JsonRecords.of(type);
-        catalog = new Catalog(roots, initial, aliases);
+        catalog = new Catalog(roots, initial, aliases, creations);
         template = type.isRecord()
                 ? ShapeFinder.find(initial, declared, catalog).shape().invariant()
                 : Shape.PLAIN;
@@ -82,13 +96,27 @@ public final class StateCodec<S> {
             Class<S> type, S initial, Map<Class<?>, String> aliases, Class<?>... related) {
         List<Class<?>> roots = new ArrayList<>(List.of(related));
         roots.addFirst(type);
-        var codec = new StateCodec<>(type, initial, roots, aliases);
+        var codec = new StateCodec<>(type, initial, roots, aliases, Collections.emptyMap());
         try {
             var unused = codec.encode(initial);
         } catch (UnrestorableStateException e) {
             throw new IllegalArgumentException("the initial state is refused: " + e.getMessage(), e);
         }
         return codec;
+    }
+
+    /**
+     * Returns a codec for an object of any class, which it restores through a factory. This method does not call the
+     * factory.
+     *
+     * @param initial an object from the factory, which has not changed yet. It may change afterwards
+     * @param related further types whose values may end up in the state, such as the commands
+     * @throws IllegalArgumentException if the object cannot be restored; the message names the field and the remedy
+     * @hidden
+     */
+    @Internal
+    public static <S> ObjectCodec<S> withFactory(Class<S> type, S initial, Supplier<S> factory, Class<?>... related) {
+        return new FactoryCodec<>(type, initial, factory, related);
     }
 
     /**
@@ -103,8 +131,8 @@ public final class StateCodec<S> {
         try {
             var found = ShapeFinder.find(state, declared, catalog);
             obstacle = found.obstacle();
-            snapshot = write(state, found.shape());
-            difference = Comparison.between(state, decode(snapshot));
+            snapshot = write(state, found);
+            difference = Comparison.between(state, read(snapshot));
         } catch (RuntimeException e) { // accessors, constructors and comparators of the application run here
             var reason = e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : e.toString();
             throw new UnrestorableStateException(refusal(obstacle.orElse(reason)), e);
@@ -122,10 +150,13 @@ public final class StateCodec<S> {
         return "a snapshot cannot restore this " + type.getName() + ": " + reason + ". See docs/reference/state.md";
     }
 
-    private byte[] write(S state, Shape shape) {
+    private byte[] write(S state, ShapeFinder.Found found) {
         return records.write(state, ByteArrayBuilder::new, out -> {
-                    if (!shape.isPlain() || !template.isPlain()) {
-                        out.writeObjectField(Shape.FIELD, shape);
+                    if (!found.shape().isPlain() || !template.isPlain()) {
+                        out.writeObjectField(Shape.FIELD, found.shape());
+                    }
+                    if (!found.nulls().isEmpty()) {
+                        out.writeObjectField(FieldSurvey.NULLS, found.nulls());
                     }
                 })
                 .toByteArray();
@@ -145,9 +176,57 @@ public final class StateCodec<S> {
     /**
      * Decodes a state from a snapshot, or from the JSON that {@link JsonRecords} wrote for it.
      *
-     * @throws IllegalArgumentException if the bytes are not a snapshot of this type of state
+     * @throws IllegalArgumentException if the bytes are not a snapshot of this type of state, or a field seems to have
+     *     been renamed since they were written
      */
     public S decode(byte[] snapshot) {
+        return decodeWithFields(snapshot).state();
+    }
+
+    /** Works like {@link #decode}, and also returns which fields the snapshot had. */
+    Decoded<S> decodeWithFields(byte[] snapshot) {
+        var fields = survey(snapshot);
+        S state;
+        try {
+            state = read(snapshot);
+        } catch (IllegalArgumentException e) {
+            requireNoRenaming(fields, Optional.empty()); // a better explanation than that a field is missing
+            throw e;
+        }
+        if (fields.mayShowRenaming()) {
+            requireNoRenaming(fields, surveyRewritten(state));
+        }
+        return new Decoded<>(state, fields);
+    }
+
+    private void requireNoRenaming(FieldSurvey fields, Optional<FieldSurvey> rewritten) {
+        var renaming = fields.renaming(rewritten);
+        if (renaming.isPresent()) {
+            throw records.unreadable(new IOException(renaming.get()));
+        }
+    }
+
+    private Optional<FieldSurvey> surveyRewritten(S state) {
+        try {
+            return Optional.of(survey(write(state, ShapeFinder.find(state, declared, catalog))));
+        } catch (IllegalArgumentException unwritable) {
+            return Optional.empty();
+        }
+    }
+
+    private FieldSurvey survey(byte[] snapshot) {
+        try {
+            var record = Json.MAPPER.constructType(
+                    records.typeOf(snapshot, 0, snapshot.length).payloadClass());
+            var shape = TrustedJson.read(snapshot, 0, snapshot.length, this::readShape);
+            return TrustedJson.read(snapshot, 0, snapshot.length, in -> FieldSurvey.of(in, record, shape, catalog));
+        } catch (IOException e) {
+            throw records.unreadable(e);
+        }
+    }
+
+    /** Decodes a snapshot that this program has written. */
+    S read(byte[] snapshot) {
         try {
             var record = records.typeOf(snapshot, 0, snapshot.length);
             var shape = TrustedJson.read(snapshot, 0, snapshot.length, this::readShape);

@@ -1,48 +1,37 @@
 package dev.gyre.replica.state;
 
+import dev.gyre.core.codec.ObjectCodec;
 import dev.gyre.core.json.StateCodec;
 import dev.gyre.core.json.StateImage;
-import dev.gyre.core.json.UnrestorableStateException;
 import dev.gyre.replica.SnapshotCodec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.Map;
+import java.util.function.Supplier;
 
 /** The default snapshot format: JSON that has been verified to restore the machine exactly. */
 final class JsonSnapshotCodec<S> implements SnapshotCodec<S> {
-    /** Lets the machine be any class, whereas the root of a {@link StateCodec} must be a record. */
-    record State(Object machine) {}
+    private final ObjectCodec<S> codec;
 
-    /** Stands for the machine's class in a snapshot, so that a later program may rename that class. */
-    private static final String MACHINE = "@machine";
-
-    private final Class<S> type;
-    private final StateCodec<State> codec;
-
-    JsonSnapshotCodec(Class<S> type, S initial, Codecs<?, ?> codecs) {
-        this.type = type;
-        codec = StateCodec.withAliases(
-                State.class,
-                new State(initial),
-                Map.of(initial.getClass(), MACHINE),
-                type,
-                codecs.commandType(),
-                codecs.replyType());
+    /**
+     * Creates the codec of a machine.
+     *
+     * @param initial a machine from the factory, to which no command has been applied
+     * @param factory is called once by each {@link #read}, on its thread, and by nothing else
+     * @throws IllegalArgumentException if the machine cannot be restored; the message names the field and the remedy
+     */
+    JsonSnapshotCodec(Class<S> type, S initial, Supplier<S> factory, Class<?> commandType, Class<?> replyType) {
+        codec = StateCodec.withFactory(type, initial, factory, commandType, replyType);
     }
 
     @Override
     public void write(S machine, OutputStream out) throws IOException {
-        try {
-            out.write(codec.encode(new State(machine)));
-        } catch (UnrestorableStateException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+        out.write(codec.encode(machine));
     }
 
     @Override
     public S read(InputStream in) throws IOException {
-        return type.cast(codec.decode(in.readAllBytes()).machine());
+        return codec.decode(in.readAllBytes());
     }
 
     @Override

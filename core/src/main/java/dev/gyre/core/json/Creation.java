@@ -1,0 +1,49 @@
+package dev.gyre.core.json;
+
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.deser.BeanDeserializer;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The way in which a {@link ShapeReader} creates the instances of a class. All but {@link #BY_JACKSON} yield an object
+ * that only carries the state, which a {@link FactoryCodec} then moves into a properly configured instance.
+ */
+enum Creation {
+    /** Calls the constructor and the setters that Jackson would call. */
+    BY_JACKSON,
+
+    /** Calls the constructor without parameters, and assigns the fields. */
+    WITHOUT_SETTERS,
+
+    /** Calls no constructor, and assigns the fields. */
+    WITHOUT_CONSTRUCTOR;
+
+    /** Java serialization creates objects in this way. The compiler does not let a class name it without a warning. */
+    private static final String REFLECTION_FACTORY = "sun.reflect.ReflectionFactory";
+
+    /** Returns a new object whose fields are yet to be read, or null if its constructor needs their values. */
+    @Nullable Object begin(BeanDeserializer bean, DeserializationContext context) throws IOException {
+        if (this == WITHOUT_CONSTRUCTOR) {
+            return allocate(bean.handledType());
+        }
+        var instantiator = bean.getValueInstantiator();
+        return instantiator.canCreateFromObjectWith() ? null : instantiator.createUsingDefault(context);
+    }
+
+    private static Object allocate(Class<?> type) throws IOException {
+        try {
+            var factories = Class.forName(REFLECTION_FACTORY);
+            var constructor = (Constructor<?>) factories
+                    .getMethod("newConstructorForSerialization", Class.class, Constructor.class)
+                    .invoke(
+                            factories.getMethod("getReflectionFactory").invoke(null),
+                            type,
+                            Object.class.getConstructor());
+            return constructor.newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("cannot create a " + type.getName() + ": give it a constructor without parameters", e);
+        }
+    }
+}

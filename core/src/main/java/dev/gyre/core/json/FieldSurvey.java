@@ -1,0 +1,231 @@
+package dev.gyre.core.json;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.deser.BeanDeserializer;
+import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
+import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.PayloadType;
+import dev.gyre.core.codec.TrustedJson;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A walk over the tokens of a snapshot that collects, for each class of the present program, the fields that the
+ * snapshot has for it. It creates no objects, and skips whatever does not fit the declared types: reporting that is
+ * left to the {@link ShapeReader}.
+ *
+ * <p>Its purpose is to find renamed fields. Jackson ignores the old name and leaves the new field at its default, which
+ * would silently lose the data. See {@link StoredFields} for the rule.
+ */
+final class FieldSurvey {
+    /**
+     * The field of a snapshot that lists the nullable fields which JSON omits. Without it, a component that happens to
+     * be null everywhere could not be told from one that the writer did not have. This is a stored format.
+     */
+    static final String NULLS = "@nulls";
+
+    private final Catalog catalog;
+    private final DeserializationContext context = ShapeReader.newContext(null);
+    private final Map<JavaType, Optional<BeanDeserializer>> beans = new LinkedHashMap<>();
+    private final Map<JavaType, Optional<TypeDeserializer>> hierarchies = new LinkedHashMap<>();
+    private final Map<Class<?>, StoredFields> classes = new LinkedHashMap<>();
+    private final Set<String> nulls = new LinkedHashSet<>();
+
+    private FieldSurvey(Catalog catalog) {
+        this.catalog = catalog;
+    }
+
+    /** Surveys a snapshot from a parser that has not yet read a token. */
+    static FieldSurvey of(JsonParser in, JavaType record, Shape shape, Catalog catalog) throws IOException {
+        var survey = new FieldSurvey(catalog);
+        in.nextToken();
+        survey.visit(in, record, shape);
+        return survey;
+    }
+
+    /** Returns the name of a field in {@link #NULLS}. */
+    static String qualifiedName(Class<?> owner, Members.Member member) {
+        return owner.getSimpleName() + "." + member.key();
+    }
+
+    /** Returns false if it is certain that {@link #renaming} finds nothing. */
+    boolean mayShowRenaming() {
+        return classes.values().stream().anyMatch(fields -> fields.mayShowRenaming(nulls));
+    }
+
+    /**
+     * Returns a description of the first field that seems to have been renamed, with the remedy.
+     *
+     * @param rewritten the survey of a snapshot that the present program has written of the decoded state, if it could
+     */
+    Optional<String> renaming(Optional<FieldSurvey> rewritten) {
+        return classes.entrySet().stream()
+                .flatMap(fields -> fields
+                        .getValue()
+                        .renaming(nulls, rewritten.map(survey -> survey.classes.get(fields.getKey())))
+                        .stream())
+                .findFirst();
+    }
+
+    /** Returns the fields of a class about which the snapshot says nothing, such as new ones and locks. */
+    List<Members.Member> unmentioned(Class<?> type) {
+        var fields = classes.get(type);
+        return fields == null ? List.of() : fields.unmentioned();
+    }
+
+    /** Starts on the first token of a value and ends on its last. */
+    private void visit(JsonParser in, JavaType declared, Shape shape) throws IOException {
+        if (!in.hasCurrentToken() || !in.currentToken().isStructStart()) {
+            return;
+        }
+        var kind = shape.kind();
+        var wrapper = kind == null ? null : Wrapper.named(kind);
+        if (wrapper != null && declared.isTypeOrSuperTypeOf(wrapper.type())) {
+            var content = Objects.requireNonNullElse(shape.content(), Shape.PLAIN);
+            visit(in, wrapper.isView() ? declared : ShapeReader.contentOf(declared), content);
+            return;
+        }
+        if (declared.isReferenceType()) {
+            visit(in, ShapeReader.contentOf(declared), Shape.PLAIN);
+            return;
+        }
+        var named = kind == null ? null : catalog.classNamed(kind);
+        var type = named != null && declared.isTypeOrSuperTypeOf(named) ? ShapeReader.narrow(declared, named) : declared;
+        if (in.hasToken(JsonToken.START_ARRAY) || type.isMapLikeType() || shape.items() != null) {
+            visitItems(in, ShapeReader.itemOf(type, false), shape);
+        } else {
+            visitObject(in, type, shape);
+        }
+    }
+
+    private void visitItems(JsonParser in, JavaType itemType, Shape shape) throws IOException {
+        var shapes = new ItemShapes(shape);
+        for (var token = in.nextToken(); !token.isStructEnd(); token = in.nextToken()) {
+            if (token != JsonToken.FIELD_NAME) {
+                visit(in, itemType, shapes.next());
+            }
+        }
+    }
+
+    private void visitObject(JsonParser in, JavaType declared, Shape shape) throws IOException {
+        JavaType type = declared;
+        var name = in.nextFieldName();
+        var hierarchy = hierarchies.computeIfAbsent(declared, this::findHierarchy);
+        if (hierarchy.isPresent()) {
+            boolean isTypeFirst = hierarchy.get().getTypeInclusion() == JsonTypeInfo.As.PROPERTY
+                    && hierarchy.get().getPropertyName().equals(name);
+            type = isTypeFirst ? readSubtype(in, declared, hierarchy.get()) : null;
+            name = isTypeFirst ? in.nextFieldName() : name;
+        }
+        var bean = type == null ? Optional.<BeanDeserializer>empty() : beans.computeIfAbsent(type, this::findBean);
+        if (type == null || bean.isEmpty()) {
+            for (; name != null; name = in.nextFieldName()) {
+                in.nextToken();
+                in.skipChildren();
+            }
+            return;
+        }
+        var fields = classes.computeIfAbsent(type.getRawClass(), raw -> new StoredFields(raw, bean.get()));
+        for (; name != null; name = in.nextFieldName()) {
+            in.nextToken();
+            visitProperty(in, name, type, shape, fields);
+        }
+        if (shape.fields() != null) {
+            for (var field : shape.fields().entrySet()) {
+                visitCarried(field.getKey(), field.getValue(), type, fields);
+            }
+        }
+    }
+
+    private void visitProperty(JsonParser in, String name, JavaType owner, Shape shape, StoredFields fields)
+            throws IOException {
+        if (name.equals(NULLS) && in.hasToken(JsonToken.START_ARRAY)) {
+            while (in.nextToken() != JsonToken.END_ARRAY) {
+                nulls.add(in.getText());
+                in.skipChildren();
+            }
+        } else if (name.equals(Shape.FIELD) || (name.equals(PayloadType.FIELD) && !fields.reads(name))) {
+            in.skipChildren();
+        } else if (fields.reads(name)) {
+            var member = fields.addProperty(name);
+            if (member == null || member.isCustom()) {
+                in.skipChildren();
+            } else {
+                visit(in, member.typeIn(owner), shape.member(name));
+            }
+        } else {
+            fields.addUnread(name, checksum(in));
+        }
+    }
+
+    /** Visits a field of which the shape, instead of the JSON, may hold the value. */
+    private void visitCarried(String name, Shape shape, JavaType owner, StoredFields fields) throws IOException {
+        var json = shape.json();
+        if (json == null && !shape.isNull()) {
+            return;
+        }
+        var member = fields.addCarried(name, shape.isNull());
+        if (member != null && json != null) {
+            var bytes = json.getBytes(StandardCharsets.UTF_8);
+            var unused = TrustedJson.read(bytes, 0, bytes.length, in -> {
+                in.nextToken();
+                visit(in, member.typeIn(owner), shape);
+                return this;
+            });
+        }
+    }
+
+    /** Consumes a value, and returns a checksum of its tokens that does not depend on their order. */
+    private static long checksum(JsonParser in) throws IOException {
+        long sum = 0;
+        int depth = 0;
+        do {
+            var token = in.currentToken();
+            depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            sum += in.getText().hashCode();
+        } while (depth > 0 && in.nextToken() != null);
+        return sum;
+    }
+
+    private @Nullable JavaType readSubtype(JsonParser in, JavaType declared, TypeDeserializer hierarchy)
+            throws IOException {
+        var id = in.nextTextValue();
+        in.skipChildren();
+        var subtype = id == null ? null : hierarchy.getTypeIdResolver().typeFromId(context, id);
+        return subtype == null || !declared.isTypeOrSuperTypeOf(subtype.getRawClass())
+                ? null
+                : ShapeReader.narrow(declared, subtype.getRawClass());
+    }
+
+    private Optional<TypeDeserializer> findHierarchy(JavaType type) {
+        try {
+            return Optional.ofNullable(Json.MAPPER.getDeserializationConfig().findTypeDeserializer(type));
+        } catch (JsonMappingException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<BeanDeserializer> findBean(JavaType type) {
+        try {
+            return !Members.isJdk(type.getRawClass())
+                            && context.findContextualValueDeserializer(type, null) instanceof BeanDeserializer bean
+                    ? Optional.of(bean)
+                    : Optional.empty();
+        } catch (JsonMappingException | IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+}
