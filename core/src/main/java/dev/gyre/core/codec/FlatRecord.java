@@ -36,7 +36,12 @@ final class FlatRecord {
         /** Another flat record. */
         RECORD,
         /** A {@link JsonNode}. The fast path handles only strings and integers. */
-        TREE
+        TREE;
+
+        /** Returns whether a value of this kind can also take the fast path outside of a record. */
+        boolean isScalar() {
+            return this == STRING || this == LONG || this == INT || this == BOOLEAN;
+        }
     }
 
     /** Deeper nesting is rare, and a record may contain its own type. */
@@ -95,7 +100,7 @@ final class FlatRecord {
         }
     }
 
-    private static Optional<Kind> kindOf(Class<?> type) {
+    static Optional<Kind> kindOf(Class<?> type) {
         if (type == String.class) {
             return Optional.of(Kind.STRING);
         }

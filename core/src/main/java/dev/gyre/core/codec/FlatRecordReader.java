@@ -45,6 +45,13 @@ final class FlatRecordReader {
         }
     }
 
+    /** Returns the value of a document that is one scalar, or null if it must be parsed by Jackson. */
+    static @Nullable Object scalar(FlatRecord.Kind kind, byte[] json) {
+        var reader = new FlatRecordReader(json, 0, json.length);
+        var value = reader.value(kind);
+        return reader.at == reader.to ? value : null;
+    }
+
     private @Nullable Object read(FlatRecord flat) throws ReflectiveOperationException {
         var values = new Object[flat.size()];
         int missing = values.length;
@@ -94,7 +101,12 @@ final class FlatRecordReader {
     }
 
     private @Nullable Object value(FlatRecord flat, int component) throws ReflectiveOperationException {
-        return switch (flat.kind(component)) {
+        var kind = flat.kind(component);
+        return kind == FlatRecord.Kind.RECORD ? read(flat.nested(component)) : value(kind);
+    }
+
+    private @Nullable Object value(FlatRecord.Kind kind) {
+        return switch (kind) {
             case STRING -> string();
             case LONG -> number(MAX_LONG_DIGITS);
             case INT -> {
@@ -107,7 +119,7 @@ final class FlatRecordReader {
             }
             case BOOLEAN -> bool();
             case BYTES -> bytes();
-            case RECORD -> read(flat.nested(component));
+            case RECORD -> null;
             case TREE -> tree();
         };
     }
@@ -165,8 +177,7 @@ final class FlatRecordReader {
             value = value * 10 + (json[i++] - '0');
         }
         int digits = i - from;
-        boolean isWhole = i < to && (json[i] == ',' || json[i] == '}');
-        if (digits == 0 || digits > maxDigits || !isWhole || (digits > 1 && json[from] == '0')) {
+        if (digits == 0 || digits > maxDigits || !isEndOfValue(i) || (digits > 1 && json[from] == '0')) {
             return null;
         }
         at = i;
@@ -182,11 +193,15 @@ final class FlatRecordReader {
 
     private boolean skipWord(byte[] word) {
         int end = at + word.length;
-        if (end >= to || !matches(word, at) || (json[end] != ',' && json[end] != '}')) {
+        if (end > to || !matches(word, at) || !isEndOfValue(end)) {
             return false;
         }
         at = end;
         return true;
+    }
+
+    private boolean isEndOfValue(int index) {
+        return index == to || json[index] == ',' || json[index] == '}';
     }
 
     private boolean skipPlainValue() {

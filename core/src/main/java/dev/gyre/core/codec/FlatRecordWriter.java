@@ -69,6 +69,22 @@ final class FlatRecordWriter {
         return out.finish();
     }
 
+    /** Returns a scalar as a JSON document, or null if Jackson must write it instead. */
+    static byte @Nullable [] scalar(FlatRecord.Kind kind, @Nullable Object value) {
+        boolean isOfKind = switch (kind) {
+            case STRING -> value instanceof String;
+            case LONG -> value instanceof Long;
+            case INT -> value instanceof Integer;
+            case BOOLEAN -> value instanceof Boolean;
+            default -> false;
+        };
+        if (!isOfKind) {
+            return null;
+        }
+        var out = new LineWriteBuffer((int) Math.min(expectedSize(value), MAX_EXPECTED_BYTES));
+        return new FlatRecordWriter(out).writeValue(value) ? out.finish() : null;
+    }
+
     private static @Nullable Object @Nullable [] valuesOf(FlatRecord flat, Object record) {
         try {
             return flat.values(record);

@@ -1,12 +1,37 @@
 package dev.gyre.replica.state;
 
 import com.fasterxml.jackson.databind.JavaType;
-import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.JsonValues;
+import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.raft.storage.EntryCodec;
 import java.io.IOException;
+import org.jspecify.annotations.Nullable;
 
 /** The JSON codec of a type that is not a message, such as {@code Long} or {@code List<String>}. */
-record JsonValueCodec<T>(JavaType type) implements EntryCodec<T> {
+final class JsonValueCodec<T> implements EntryCodec<T> {
+    private final JavaType type;
+    private final JsonValues values;
+    private final boolean isVoid;
+
+    private JsonValueCodec(JavaType type) {
+        this.type = type;
+        values = new JsonValues(type);
+        isVoid = type.hasRawClass(Void.class);
+    }
+
+    /**
+     * Returns the JSON codec for any type of command or reply. The codec of {@code Void} encodes and decodes null; all
+     * others refuse it with an {@link IllegalArgumentException}.
+     *
+     * @throws IllegalArgumentException if values of the type would not survive as JSON; the message has the remedy
+     */
+    @SuppressWarnings("unchecked") // The caller knows the type that T stands for.
+    static <T> EntryCodec<T> of(JavaType type) {
+        var raw = (Class<T>) type.getRawClass();
+        boolean isMessage = !type.hasGenericTypes() && (raw.isRecord() || (raw.isInterface() && raw.isSealed()));
+        return isMessage ? new Messages<>(raw, EntryCodec.json(raw)) : new JsonValueCodec<>(type);
+    }
+
     @Override
     public int maxBytes() {
         return DEFAULT_MAX_BYTES;
@@ -18,26 +43,66 @@ record JsonValueCodec<T>(JavaType type) implements EntryCodec<T> {
     }
 
     @Override
-    public byte[] encode(T value) {
+    public byte[] encode(@Nullable T value) {
+        if (value == null && !isVoid) {
+            throw refusedNull(type.toCanonical());
+        }
         try {
-            return Json.MAPPER.writerFor(type).writeValueAsBytes(value);
+            return values.write(value);
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "a " + type.toCanonical() + " cannot be written as JSON: " + e.getMessage(), e);
+                    "a " + type.toCanonical() + " cannot be written as JSON: " + TrustedJson.explain(e), e);
         }
     }
 
     @Override
+    @SuppressWarnings({"unchecked", "NullAway"}) // The value was read as a T, and null is the only value of Void.
     public T decode(byte[] bytes) {
         try {
-            T value = Json.MAPPER.readValue(bytes, type);
-            if (value == null) {
+            var value = values.read(bytes);
+            if (value == null && !isVoid) {
                 throw new IOException("it is null");
             }
-            return value;
+            return (T) value;
         } catch (IOException e) {
             throw new IllegalArgumentException(
-                    "the JSON cannot be read as a " + type.toCanonical() + ": " + e.getMessage(), e);
+                    "the JSON cannot be read as a " + type.toCanonical() + ": " + TrustedJson.explain(e), e);
+        }
+    }
+
+    private static IllegalArgumentException refusedNull(String type) {
+        return new IllegalArgumentException("a " + type
+                + " must not be null: declare an Optional for a value that may be absent, or Void for none");
+    }
+
+    /** The codec of a record or a sealed interface of records, which refuses null as the other types do. */
+    private record Messages<T>(Class<T> type, EntryCodec<T> records) implements EntryCodec<T> {
+        @Override
+        public int maxBytes() {
+            return records.maxBytes();
+        }
+
+        @Override
+        public boolean isJson() {
+            return true;
+        }
+
+        @Override
+        public void prepare() {
+            records.prepare();
+        }
+
+        @Override
+        public byte[] encode(@Nullable T value) {
+            if (value == null) {
+                throw refusedNull(type.getName());
+            }
+            return records.encode(value);
+        }
+
+        @Override
+        public T decode(byte[] bytes) {
+            return records.decode(bytes);
         }
     }
 }

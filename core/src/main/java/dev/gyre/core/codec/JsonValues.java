@@ -1,0 +1,47 @@
+package dev.gyre.core.codec;
+
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and writes the values of one declared type as {@link TrustedJson}. Plain strings, integers and booleans take
+ * the fast path of a {@link FlatRecord}'s components. Thread-safe.
+ */
+public final class JsonValues {
+    private final FlatRecord.@Nullable Kind scalar;
+    private final ObjectReader reader;
+    private final ObjectWriter writer;
+
+    /** Creates the reader and the writer of a type. */
+    public JsonValues(JavaType type) {
+        scalar = FlatRecord.kindOf(type.getRawClass())
+                .filter(FlatRecord.Kind::isScalar)
+                .orElse(null);
+        reader = Json.MAPPER.readerFor(type);
+        writer = Json.MAPPER.writerFor(type);
+    }
+
+    /** Returns a value as JSON in UTF-8. */
+    public byte[] write(@Nullable Object value) throws IOException {
+        var flat = scalar == null ? null : FlatRecordWriter.scalar(scalar, value);
+        return flat != null
+                ? flat
+                : TrustedJson.write(ByteArrayBuilder::new, out -> writer.writeValue(out, value))
+                        .toByteArray();
+    }
+
+    /** Reads a value. The JSON null yields null, unless the type has a value for it, as an optional has. */
+    public @Nullable Object read(byte[] json) throws IOException {
+        var flat = scalar == null ? null : FlatRecordReader.scalar(scalar, json);
+        if (flat != null) {
+            return flat;
+        }
+        return TrustedJson.read(json, 0, json.length, in -> Optional.ofNullable(reader.<Object>readValue(in)))
+                .orElse(null);
+    }
+}
