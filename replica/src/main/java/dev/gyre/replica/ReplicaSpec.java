@@ -213,7 +213,8 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
     /** Creates the machine and the state around it. */
     ReplicatedState<C, R, S> open(NodeContext<?, ?> node, Codecs<C, R> codecs) {
         int supportedVersion = Math.max(version.orElse(1), codecs.highestVersion());
-        var machine = MachineHolder.of(type, factory.apply(node.storage().folder()), snapshotCodec, codecs);
+        var folder = node.storage().folder();
+        var machine = MachineHolder.of(type, () -> factory.apply(folder), snapshotCodec, codecs);
         return new ReplicatedState<>(machine, codecs, supportedVersion, eventHistoryBytes);
     }
 

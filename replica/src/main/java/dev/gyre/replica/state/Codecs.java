@@ -1,6 +1,5 @@
 package dev.gyre.replica.state;
 
-import com.fasterxml.jackson.databind.JavaType;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.core.codec.Json;
@@ -55,15 +54,8 @@ public record Codecs<C, R>(Class<?> commandType, Class<?> replyType, EntryCodec<
         return new Codecs<>(
                 types[0].getRawClass(),
                 types[1].getRawClass(),
-                commands.orElseGet(() -> json(types[0])),
-                replies.orElseGet(() -> json(types[1])));
-    }
-
-    @SuppressWarnings("unchecked") // The type is the one that the machine declares for T.
-    private static <T> EntryCodec<T> json(JavaType type) {
-        var raw = (Class<T>) type.getRawClass();
-        boolean isMessage = !type.hasGenericTypes() && (raw.isRecord() || (raw.isInterface() && raw.isSealed()));
-        return isMessage ? EntryCodec.json(raw) : new JsonValueCodec<>(type);
+                commands.orElseGet(() -> JsonValueCodec.of(types[0])),
+                replies.orElseGet(() -> JsonValueCodec.of(types[1])));
     }
 
     /** Returns the program version that a command needs. */
