@@ -24,18 +24,25 @@ import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
  *   <li>A component whose type is a sealed interface of records names its record in the field {@code type}.
  *   <li>Dates and times are ISO 8601 strings.
  *   <li>Only components are written, even if a record has methods that look like getters.
+ *   <li>Kotlin classes are handled by Jackson's module for Kotlin, if the application has it.
  * </ul>
  */
 public final class Json {
     /** The mapper, which must not be reconfigured. */
-    public static final JsonMapper MAPPER = JsonMapper.builder()
+    public static final JsonMapper MAPPER = build();
+
+    private Json() {}
+
+    private static JsonMapper build() {
+        JacksonVersion.check();
+        var builder = JsonMapper.builder()
             .addModule(new ParameterNamesModule())
             .addModule(new Jdk8Module())
             .addModule(new JavaTimes())
             .addModule(new JdkValues())
             .accessorNaming(new RecordComponentsOnlyNaming())
             .annotationIntrospector(
-                    AnnotationIntrospector.pair(RequiredUnlessNullable.beforeJacksons(), new SealedTypeIntrospector()))
+                    AnnotationIntrospector.pair(RequiredUnlessNullable.beforeJacksons(), AnnotationIntrospector.pair(new SealedTypeIntrospector(), new KotlinIntrospector())))
             .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
             .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
@@ -48,8 +55,8 @@ public final class Json {
             .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
             .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES) // BigDecimal 2.20 does not equal 2.2
             .defaultPropertyInclusion(
-                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS))
-            .build();
-
-    private Json() {}
+                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS));
+        KotlinClasses.module().ifPresent(builder::addModule); // it adds to the introspectors, so it comes after them
+        return builder.build();
+    }
 }

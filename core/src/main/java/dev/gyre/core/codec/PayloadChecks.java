@@ -29,7 +29,7 @@ public final class PayloadChecks {
     /** Whether the types of the components guarantee that the record is immutable. */
     private final boolean isImmutable;
 
-    /** A record component. It is required if it is neither primitive nor {@code @Nullable}. */
+    /** A record component. It is required unless it is primitive, {@code @Nullable}, or checked by Kotlin. */
     private record Part(String name, Method accessor, boolean isRequired, boolean isImmutable) {
         @Nullable Object of(Object value) {
             try {
@@ -47,7 +47,7 @@ public final class PayloadChecks {
             var accessor = component.getAccessor();
             if (accessor.trySetAccessible()) { // components in a closed module cannot be checked
                 var of = component.getType();
-                boolean isRequired = !of.isPrimitive() && !isNullable(component);
+                boolean isRequired = !of.isPrimitive() && !isNullable(component) && !KotlinClasses.includes(type);
                 found.add(new Part(component.getName(), accessor, isRequired, isImmutable(of)));
             }
         }

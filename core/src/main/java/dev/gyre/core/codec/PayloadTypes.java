@@ -74,6 +74,7 @@ public final class PayloadTypes<M> {
     }
 
     private static <M> PayloadTypes<M> checked(Class<M> protocol, Set<String> reservedNames) {
+        JacksonVersion.check();
         var types = new PayloadTypes<M>(protocol);
         types.add(protocol, inheritedRole(protocol));
         for (var type : types.byName.values()) {
@@ -112,10 +113,7 @@ public final class PayloadTypes<M> {
         var payloadType = new PayloadType<M>(nameOf(type), type, role);
         var other = byName.putIfAbsent(payloadType.name(), payloadType);
         if (other != null) {
-            throw new IllegalArgumentException(
-                    type.getName() + " and " + other.payloadClass().getName()
-                            + " are both \"" + payloadType.name()
-                            + "\" on the wire: rename one, or give it another name with @JsonTypeName");
+            throw sameName(type, other.payloadClass(), payloadType.name());
         }
         byClass.put(type, payloadType);
     }
@@ -218,7 +216,12 @@ public final class PayloadTypes<M> {
         return own;
     }
 
-    private static String nameOf(Class<?> type) {
+    static IllegalArgumentException sameName(Class<?> one, Class<?> other, String name) {
+        return new IllegalArgumentException(one.getName() + " and " + other.getName() + " are both \"" + name
+                + "\" on the wire: rename one, or give it another name with @JsonTypeName");
+    }
+
+    static String nameOf(Class<?> type) {
         var annotation = type.getAnnotation(JsonTypeName.class);
         return annotation != null && !annotation.value().isEmpty()
                 ? annotation.value()

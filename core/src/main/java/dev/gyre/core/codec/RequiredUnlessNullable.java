@@ -52,7 +52,8 @@ final class RequiredUnlessNullable extends NopAnnotationIntrospector {
     private static boolean isRequired(Annotated member) {
         if (!(member instanceof AnnotatedParameter parameter)
                 || !(parameter.getOwner().getAnnotated() instanceof Executable constructor)
-                || !constructor.getDeclaringClass().isRecord()) {
+                || !constructor.getDeclaringClass().isRecord()
+                || KotlinClasses.includes(constructor.getDeclaringClass())) { // its constructor checks for null
             return false;
         }
         int index = parameter.getIndex();

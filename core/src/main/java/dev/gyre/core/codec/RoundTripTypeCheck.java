@@ -89,6 +89,10 @@ final class RoundTripTypeCheck {
         switch (type) {
             case Class<?> array when array.isArray() -> ofType(array.getComponentType(), component);
             case Class<?> record when record.isRecord() -> ofRecord(record, Set.of());
+            case Class<?> kotlin
+            when SealedTypes.isOfKotlin(kotlin) -> {
+                var unused = SealedTypes.byName(kotlin); // checks the hierarchy
+            }
             case Class<?> parts
             when parts.isInterface() && parts.isSealed() && !isCustom(parts) -> ofSealed(parts, component);
             case ParameterizedType generic -> {

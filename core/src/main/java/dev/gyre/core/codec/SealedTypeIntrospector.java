@@ -13,14 +13,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Jackson treat a sealed interface of records as a polymorphic type whose field {@code type} names the record.
- * Nested values therefore look like messages, and only permitted records are ever created.
+ * Makes Jackson treat the {@link SealedTypes} as polymorphic types whose field {@code type} names the class.
+ * Nested values therefore look like messages, and only permitted classes are ever created.
  */
 final class SealedTypeIntrospector extends NopAnnotationIntrospector {
     private static final long serialVersionUID = 1L;
 
     private static boolean isSealed(Annotated type) {
-        return type.getRawType().isInterface() && type.getRawType().isSealed();
+        return SealedTypes.includes(type.getRawType());
     }
 
     @Override
@@ -37,8 +37,8 @@ final class SealedTypeIntrospector extends NopAnnotationIntrospector {
     @Override
     public @Nullable List<NamedType> findSubtypes(Annotated type) {
         return isSealed(type)
-                ? PayloadTypes.ofParts(type.getRawType()).byName().values().stream()
-                        .map(one -> new NamedType(one.payloadClass(), one.name()))
+                ? SealedTypes.byName(type.getRawType()).entrySet().stream()
+                        .map(one -> new NamedType(one.getValue(), one.getKey()))
                         .toList()
                 : null;
     }

@@ -229,7 +229,23 @@ record Container(
             case ConcurrentHashMap.KeySetView<?, ?> view when view.getMappedValue() == null -> null; // of another map
             case LinkedHashMap<?, ?> map
             when map.getClass() == LinkedHashMap.class && isAccessOrdered(map) -> ACCESS_ORDERED;
-            default -> BY_CLASS.get(value.getClass());
+            default -> ofClass(value.getClass());
+        };
+    }
+
+    /** The read-only collections that Kotlin's standard functions return are restored as their JDK equivalents. */
+    private static @Nullable Container ofClass(Class<?> type) {
+        var known = BY_CLASS.get(type);
+        if (known != null || !type.getName().startsWith("kotlin.")) {
+            return known;
+        }
+        return switch (type.getName()) {
+            case "kotlin.collections.EmptyList", "kotlin.collections.builders.ListBuilder" -> named("List.of");
+            case "kotlin.collections.EmptySet" -> named("Set.of");
+            case "kotlin.collections.EmptyMap" -> named("Map.of");
+            case "kotlin.collections.builders.SetBuilder" -> named("LinkedHashSet");
+            case "kotlin.collections.builders.MapBuilder" -> named("LinkedHashMap");
+            default -> null;
         };
     }
 
@@ -246,7 +262,7 @@ record Container(
 
     /** Returns whether a container may change. One of an unknown class is assumed to. */
     static boolean canChange(Object container) {
-        var known = BY_CLASS.get(container.getClass());
+        var known = ofClass(container.getClass());
         return known == null || known.isMutable;
     }
 

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.concurrent.PriorityBlockingQueue;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /** Uniform access to what a collection, map, array or JSON container holds, and to how it orders that. */
@@ -26,7 +27,7 @@ final class Contents {
             case Map<?, ?> map -> map.entrySet();
             case Object[] array -> Arrays.asList(array);
             case ObjectNode object -> object.properties();
-            case ArrayNode array -> array.valueStream().toList();
+            case ArrayNode array -> StreamSupport.stream(array.spliterator(), false).toList();
             default -> null;
         };
     }

@@ -29,7 +29,7 @@ enum Creation {
             return allocate(bean.handledType());
         }
         var instantiator = bean.getValueInstantiator();
-        return instantiator.canCreateFromObjectWith() ? null : instantiator.createUsingDefault(context);
+        return this == BY_JACKSON && instantiator.canCreateFromObjectWith() ? null : instantiator.createUsingDefault(context);
     }
 
     private static Object allocate(Class<?> type) throws IOException {

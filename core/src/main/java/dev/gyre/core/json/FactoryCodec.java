@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.ObjectCodec;
+import dev.gyre.core.codec.ValueTypeCheck;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -70,6 +71,7 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
         this.type = type;
         this.factory = factory;
         actualType = initial.getClass();
+        ValueTypeCheck.ofState(actualType);
         List<Class<?>> roots = new ArrayList<>(List.of(State.class, type));
         roots.addAll(List.of(related));
         var fallback = fallbackFor(actualType);
@@ -79,7 +81,8 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
             var copy = trial.codec.decodeWithFields(trial.snapshot);
             var comparison = new FactorySettings.Finder(
                     initial, copy.state().machine(), trial.codec.read(trial.snapshot).machine());
-            isFilled = fallback != Creation.BY_JACKSON
+            isFilled = hasDefaultConstructor
+                    || trial.creation != Creation.BY_JACKSON
                     || (isPlainClass(actualType)
                             && copy.fields().unmentioned(actualType).isEmpty()
                             && comparison.configuresAllOfRoot());
@@ -100,9 +103,6 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
 
     private static Trial firstTrial(Object initial, List<Class<?>> roots, Creation fallback)
             throws UnrestorableStateException {
-        if (fallback == Creation.WITHOUT_CONSTRUCTOR) {
-            return Trial.of(initial, roots, fallback);
-        }
         try {
             return Trial.of(initial, roots, Creation.BY_JACKSON);
         } catch (UnrestorableStateException e) {
@@ -127,13 +127,24 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
                 return Creation.BY_JACKSON;
             }
             var instantiator = bean.getValueInstantiator();
-            if (instantiator.canCreateFromObjectWith() || instantiator.canCreateUsingDelegate()) {
+            List<Boolean> parametersAreState = new ArrayList<>();
+            bean.creatorProperties().forEachRemaining(one -> parametersAreState.add(isState(one.getName(), type)));
+            if (instantiator.canCreateUsingDelegate()) {
                 return Creation.BY_JACKSON;
+            }
+            if (parametersAreState.contains(true)) {
+                return parametersAreState.contains(false) ? Creation.WITHOUT_CONSTRUCTOR : Creation.BY_JACKSON;
             }
             return instantiator.canCreateUsingDefault() ? Creation.WITHOUT_SETTERS : Creation.WITHOUT_CONSTRUCTOR;
         } catch (JsonMappingException | IllegalArgumentException e) {
             return Creation.BY_JACKSON; // the trial reports it
         }
+    }
+
+    private static boolean isState(String name, Class<?> type) {
+        return Members.of(type).storedAs(name) != null
+                || Json.MAPPER.getSerializationConfig().introspect(Json.MAPPER.constructType(type)).findProperties().stream()
+                        .anyMatch(property -> property.couldSerialize() && property.getName().equals(name));
     }
 
     @Override

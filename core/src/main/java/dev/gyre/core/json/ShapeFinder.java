@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.DoubleNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.SealedTypes;
 import dev.gyre.core.codec.TrustedJson;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -172,7 +173,7 @@ final class ShapeFinder {
 
     /** Returns whether Jackson by itself reads a value of the declared type as the class that it has. */
     private static boolean isImplied(Object value, Class<?> type, Class<?> declared) {
-        if (type == declared || (declared.isInterface() && declared.isSealed() && type.isRecord())) {
+        if (type == declared || (declared.isInterface() && declared.isSealed() && type.isRecord()) || SealedTypes.isOfKotlin(declared)) {
             return true;
         }
         if (declared == JsonNode.class && value instanceof JsonNode node) {
@@ -325,7 +326,7 @@ final class ShapeFinder {
                     ByteArrayOutputStream::new,
                     out -> Json.MAPPER
                             .writerFor(
-                                    declared.isContainerType() || declared.isReferenceType() || declared.isInterface()
+                                    declared.isContainerType() || declared.isReferenceType() || declared.isInterface() || SealedTypes.includes(declared.getRawClass())
                                             ? declared
                                             : null)
                             .writeValue(out, value));

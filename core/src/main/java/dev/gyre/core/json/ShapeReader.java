@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.deser.CreatorProperty;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
 import com.fasterxml.jackson.databind.deser.SettableBeanProperty;
 import com.fasterxml.jackson.databind.deser.impl.MethodProperty;
+import com.fasterxml.jackson.databind.deser.impl.PropertyBasedCreator;
 import com.fasterxml.jackson.databind.node.BigIntegerNode;
 import com.fasterxml.jackson.databind.node.BinaryNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
@@ -22,8 +23,9 @@ import com.fasterxml.jackson.databind.node.ValueNode;
 import com.fasterxml.jackson.databind.type.TypeFactory;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.KotlinClasses;
 import dev.gyre.core.codec.PayloadType;
-import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.codec.SealedTypes;
 import dev.gyre.core.codec.TrustedJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -219,7 +221,7 @@ final class ShapeReader {
         if (isPlain || !in.hasToken(JsonToken.START_OBJECT)) {
             return readPlain(declared);
         }
-        var type = raw.isInterface() && raw.isSealed() ? narrow(declared, readTypeName(raw)) : declared;
+        var type = SealedTypes.includes(raw) ? narrow(declared, readTypeName(raw)) : declared;
         return context.findContextualValueDeserializer(type, null) instanceof BeanDeserializer bean
                 ? readMembers(bean, type, shape.withPresentNames(Members.of(type.getRawClass())))
                 : readPlain(type);
@@ -227,12 +229,12 @@ final class ShapeReader {
 
     private Class<?> readTypeName(Class<?> sealed) throws IOException {
         var name = PayloadType.FIELD.equals(in.nextFieldName()) ? in.nextTextValue() : null;
-        var type = name == null ? null : PayloadTypes.ofParts(sealed).named(name);
+        var type = name == null ? null : SealedTypes.byName(sealed).get(name);
         if (type == null) {
             throw JsonMappingException.from(
                     in, "expected the name of a " + sealed.getName() + " in the first field, \"type\"");
         }
-        return type.payloadClass();
+        return type;
     }
 
     /** Creates the object as Jackson would, and then sets the fields that have a shape. */
@@ -259,6 +261,8 @@ final class ShapeReader {
                     member.set(
                             object,
                             member.isCustom() ? property.deserialize(in, context) : readPlain(member.typeIn(type)));
+                } else if (property instanceof CreatorProperty) {
+                    in.skipChildren(); // no field of the state, and the constructor is bypassed
                 } else {
                     property.deserializeAndSet(in, context, object);
                 }
@@ -266,6 +270,7 @@ final class ShapeReader {
                 throw JsonMappingException.wrapWithPath(e, type.getRawClass(), name);
             }
         }
+        readCarried(type, shape, values);
         if (object == null) {
             object = construct(bean, shape, values);
         }
@@ -273,7 +278,7 @@ final class ShapeReader {
             callSetters(bean, object, shape, values);
         }
         if (!type.isRecordType()) {
-            setFields(object, type, shape, values);
+            setFields(object, members, shape, values);
         }
         return object;
     }
@@ -290,21 +295,9 @@ final class ShapeReader {
 
     private Object construct(BeanDeserializer bean, Shape shape, Map<String, @Nullable Object> values)
             throws IOException {
-        var parameters = bean.getValueInstantiator().getFromObjectArguments(context.getConfig());
-        var arguments = new @Nullable Object[parameters.length];
-        for (var properties = bean.creatorProperties(); properties.hasNext(); ) {
-            var property = properties.next();
-            var name = property.getName();
-            if (values.containsKey(name) || shape.member(name).isNull()) {
-                arguments[property.getCreatorIndex()] = values.get(name);
-            } else if (property.isRequired() && !property.isIgnorable()) {
-                throw JsonMappingException.from(in, "\"" + name + "\" is missing");
-            } else {
-                arguments[property.getCreatorIndex()] =
-                        property.getNullValueProvider().getAbsentValue(context);
-            }
-        }
-        var object = bean.getValueInstantiator().createFromObjectWith(context, arguments);
+        var object = KotlinClasses.includes(bean.handledType())
+                ? callKotlinConstructor(bean, shape, values)
+                : callConstructor(bean, shape, values);
         for (var value : values.entrySet()) {
             var property = bean.findProperty(value.getKey());
             if (!(property instanceof CreatorProperty)
@@ -315,12 +308,58 @@ final class ShapeReader {
         return object;
     }
 
+    private Object callConstructor(BeanDeserializer bean, Shape shape, Map<String, @Nullable Object> values)
+            throws IOException {
+        var parameters = bean.getValueInstantiator().getFromObjectArguments(context.getConfig());
+        var arguments = new @Nullable Object[parameters.length];
+        for (var properties = bean.creatorProperties(); properties.hasNext(); ) {
+            var property = properties.next();
+            var name = property.getName();
+            if (isGiven(property, shape, values)) {
+                arguments[property.getCreatorIndex()] = values.get(name);
+            } else if (property.isRequired() && !property.isIgnorable()) {
+                throw JsonMappingException.from(in, "\"" + name + "\" is missing");
+            } else {
+                arguments[property.getCreatorIndex()] =
+                        property.getNullValueProvider().getAbsentValue(context);
+            }
+        }
+        return bean.getValueInstantiator().createFromObjectWith(context, arguments);
+    }
+
+    /** Takes the way through Jackson's buffer, on which its module supplies the default values of parameters. */
+    private Object callKotlinConstructor(BeanDeserializer bean, Shape shape, Map<String, @Nullable Object> values)
+            throws IOException {
+        var instantiator = bean.getValueInstantiator();
+        var creator = PropertyBasedCreator.construct(
+                context, instantiator, instantiator.getFromObjectArguments(context.getConfig()), false);
+        var arguments = creator.startBuilding(in, context, null);
+        for (var property : creator.properties()) {
+            if (isGiven(property, shape, values)) {
+                arguments.assignParameter(property, values.get(property.getName()));
+            }
+        }
+        return creator.build(context, arguments);
+    }
+
+    /** A value that the shape carries has the type of its field, which the parameter of that name need not have. */
+    private static boolean isGiven(SettableBeanProperty parameter, Shape shape, Map<String, @Nullable Object> values) {
+        var own = shape.member(parameter.getName());
+        if (own.json() == null) {
+            return own.isNull() || values.containsKey(parameter.getName());
+        }
+        var type = parameter.getType().getRawClass();
+        return (type.isPrimitive() ? ClassUtil.wrapperType(type) : type).isInstance(values.get(parameter.getName()));
+    }
+
     /** Passes the values that have a shape to their setters too, which may derive transient fields from them. */
     private static void callSetters(
             BeanDeserializer bean, Object object, Shape shape, Map<String, @Nullable Object> values)
             throws IOException {
         for (var value : values.entrySet()) {
-            if (!shape.member(value.getKey()).isPlain()
+            var own = shape.member(value.getKey());
+            if (!own.isPlain()
+                    && own.json() == null
                     && bean.findProperty(value.getKey()) instanceof MethodProperty setter
                     && setter.getType().getRawClass().isInstance(value.getValue())) {
                 setter.set(object, value.getValue());
@@ -328,8 +367,8 @@ final class ShapeReader {
         }
     }
 
-    private void setFields(Object object, JavaType type, Shape shape, Map<String, @Nullable Object> values)
-            throws IOException {
+    /** Adds the values that the shape carries instead of the JSON. */
+    private void readCarried(JavaType type, Shape shape, Map<String, @Nullable Object> values) throws IOException {
         for (var member : Members.of(type.getRawClass()).all()) {
             var own = shape.member(member.key());
             if (own.json() != null) {
@@ -338,8 +377,15 @@ final class ShapeReader {
                     hidden.nextToken();
                     return Optional.ofNullable(new ShapeReader(hidden, catalog, shared).read(member.typeIn(type), own));
                 });
-                member.set(object, value.orElse(null));
-            } else if (!own.isPlain() && (own.isNull() || values.containsKey(member.key()))) {
+                values.put(member.key(), value.orElse(null));
+            }
+        }
+    }
+
+    private static void setFields(Object object, Members members, Shape shape, Map<String, @Nullable Object> values) {
+        for (var member : members.all()) {
+            var own = shape.member(member.key());
+            if (!own.isPlain() && (own.isNull() || values.containsKey(member.key()))) {
                 member.set(object, values.get(member.key()));
             }
         }

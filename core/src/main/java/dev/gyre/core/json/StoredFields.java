@@ -61,7 +61,7 @@ final class StoredFields {
 
     /** Notes a name whose value is in the shape, and returns the field that receives it, if there is one. */
     Members.@Nullable Member addCarried(String name, boolean isNull) {
-        var member = type.isRecord() && !isNull ? null : members.storedAs(name);
+        var member = members.storedAs(name);
         if (member != null) {
             present.add(member);
         } else if (!isNull || !reads(name)) {
@@ -123,7 +123,8 @@ final class StoredFields {
             boolean isChanged = rewritten
                     .filter(again -> !Objects.equals(checksum, again.unread.get(name)))
                     .isPresent();
-            if (!members.ignores(name) && (!hasGetter || (isCertain && isChanged))) {
+            boolean isDuplicate = present.stream().anyMatch(member -> member.name().equals(name));
+            if (!members.ignores(name) && !isDuplicate && (!hasGetter || (isCertain && isChanged))) {
                 unknown.add(Trail.abridge(name));
             }
         });

@@ -2,7 +2,9 @@ package dev.gyre.replica.state;
 
 import com.fasterxml.jackson.databind.JavaType;
 import dev.gyre.core.codec.JsonValues;
+import dev.gyre.core.codec.SealedTypes;
 import dev.gyre.core.codec.TrustedJson;
+import dev.gyre.core.codec.ValueTypeCheck;
 import dev.gyre.raft.storage.EntryCodec;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +30,9 @@ final class JsonValueCodec<T> implements EntryCodec<T> {
     @SuppressWarnings("unchecked") // The caller knows the type that T stands for.
     static <T> EntryCodec<T> of(JavaType type) {
         var raw = (Class<T>) type.getRawClass();
-        boolean isMessage = !type.hasGenericTypes() && (raw.isRecord() || (raw.isInterface() && raw.isSealed()));
+        ValueTypeCheck.ofValue(type);
+        boolean isMessage = !type.hasGenericTypes()
+                && (raw.isRecord() || (SealedTypes.includes(raw) && !SealedTypes.isOfKotlin(raw)));
         return isMessage ? new Messages<>(raw, EntryCodec.json(raw)) : new JsonValueCodec<>(type);
     }
 

@@ -1,0 +1,21 @@
+package dev.gyre.core.codec;
+
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import com.fasterxml.jackson.core.Version;
+import org.junit.jupiter.api.Test;
+
+class JacksonVersionTest {
+    private static Version databind(int minor) {
+        return new Version(2, minor, 0, null, "com.fasterxml.jackson.core", "jackson-databind");
+    }
+
+    @Test
+    void versionThatIsTooOldIsRefusedWithTheRemedy() {
+        JacksonVersion.check(databind(18));
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> JacksonVersion.check(databind(17)))
+                .withMessageContainingAll("jackson-databind 2.17.0", "jackson-bom.version");
+    }
+}
