@@ -1,4 +1,4 @@
-/** The client and the command line that administer any {@code ReplicatedNode} on a real network. */
+/** The client and the command line that administer replicated state machines on a real network. */
 @org.jspecify.annotations.NullMarked
 module dev.gyre.admin {
     requires transitive dev.gyre.net;

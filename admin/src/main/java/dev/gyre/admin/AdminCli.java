@@ -15,11 +15,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The command line that administers any {@link dev.gyre.raft.replicated.ReplicatedNode}. The script {@code raft-admin}
- * runs it with the standard commands {@code status}, {@code members}, {@code add-node}, {@code remove-node},
- * {@code transfer}, {@code drain}, {@code undrain}, {@code backup} and {@code restore}. All but the last two also work
- * with a service that has a {@link dev.gyre.raft.replicated.GroupAdmin}. A service can add commands of its own, which share the flags
- * for addresses, credentials and timeouts:
+ * The command line that administers any {@code Replica} or {@link dev.gyre.raft.replicated.ReplicatedNode}. The script
+ * {@code raft-admin} runs it with the standard commands {@code status}, {@code members}, {@code add-node},
+ * {@code remove-node}, {@code transfer}, {@code drain}, {@code undrain}, {@code backup}, {@code restore} and
+ * {@code refuse}. All but the last three also work with a service that has a
+ * {@link dev.gyre.raft.replicated.GroupAdmin}. A service can add commands of its own, which share the flags for
+ * addresses, credentials and timeouts:
  *
  * <pre>{@code
  * var cli = AdminCli.named("counter").withCommand("read", "print the sum", run -> {
@@ -46,6 +47,7 @@ public final class AdminCli {
     private static final String AT_VARIABLE = "GYRE_AT";
 
     private static final String FLAGS_HELP = """
+              --group NAME                one of the further groups of a Replica, instead of its main group
               --tls-ca FILE               use TLS, and trust the authorities in this PEM file
               --tls-cert FILE             authenticate with the client certificate in this PEM file
               --tls-key FILE              the private key of the client certificate
@@ -90,8 +92,11 @@ public final class AdminCli {
     private static final Command UNDRAIN =
             new Command("undrain ID", "let a drained member lead again", AdminCommands::undrain, false);
 
+    private static final Command REFUSE = new Command(
+            "refuse INDEX", "skip the command on which a Replica's machine has halted", AdminCommands::refuse, false);
+
     /** The standard commands whose names a service may use for commands of its own. */
-    private static final List<Command> REPLACEABLE = List.of(DRAIN, UNDRAIN);
+    private static final List<Command> REPLACEABLE = List.of(DRAIN, UNDRAIN, REFUSE);
 
     private static final List<Command> STANDARD = List.of(
             new Command(
@@ -114,7 +119,8 @@ public final class AdminCli {
                     "restore FILE",
                     "replace the whole state on all members with a backup",
                     AdminCommands::restore,
-                    false));
+                    false),
+            REFUSE);
 
     private final String name;
     private final List<Command> commands;
@@ -146,8 +152,8 @@ public final class AdminCli {
     }
 
     /**
-     * Returns this command line with one more command. One named {@code drain} or {@code undrain} replaces the
-     * standard command of that name.
+     * Returns this command line with one more command. One named {@code drain}, {@code undrain} or {@code refuse}
+     * replaces the standard command of that name.
      *
      * @param usage the name and the operands, with optional ones in brackets, such as {@code put KEY [VALUE]}
      * @param help what the command does, in a few words
@@ -225,6 +231,7 @@ public final class AdminCli {
 
     private Call parse(Flags flags, Map<String, String> environment, PrintStream out, PrintStream err) {
         var at = flags.text("--at");
+        var group = flags.text("--group");
         var credentials =
                 ClientCredentials.fromFlags(flags::text, variable -> Optional.ofNullable(environment.get(variable)));
         var timeout = flags.isGiven("--timeout")
@@ -237,7 +244,8 @@ public final class AdminCli {
         if (isJson && !command.isReport()) {
             throw new IllegalArgumentException("--json is only for status and members");
         }
-        var cluster = clusterAt(at, environment).withCredentials(credentials);
+        var nodes = clusterAt(at, environment).withCredentials(credentials);
+        var cluster = group.map(nodes::withGroup).orElse(nodes);
         var usual = command.isReport() ? AdminCommands.STATUS_TIMEOUT : cluster.timeout();
         return new Call(
                 command,

@@ -3,23 +3,22 @@ package dev.gyre.admin;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
-import dev.gyre.net.NetClient;
+import dev.gyre.raft.admin.GroupRequest;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.Maintenance;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A blocking client that administers a group of {@link dev.gyre.raft.replicated.ReplicatedNode}s, or of services
- * with a {@link dev.gyre.raft.replicated.GroupAdmin}, through any of its members.
- * This adds a node that was started with {@code --join}, and then takes a backup:
+ * A blocking client that administers a group of {@code Replica}s, of {@link dev.gyre.raft.replicated.ReplicatedNode}s,
+ * or of services with a {@link dev.gyre.raft.replicated.GroupAdmin}, through any of its members. For one of the further
+ * groups of replicas, use {@link Cluster#withGroup}. This adds a node that was started with {@code --join}, and then takes a backup:
  *
  * <pre>{@code
  * var cluster = Cluster.at(addresses).withTimeout(Duration.ofSeconds(30));
@@ -41,14 +40,9 @@ import java.util.function.Supplier;
  * <p>Instances are thread-safe, and must be closed.
  */
 public final class AdminClient implements AutoCloseable {
-    /** The number of times that a step of a backup or restore is tried, so that it survives the loss of a node or two. */
-    private static final int ATTEMPTS = 3;
-
     /** The additional time for steps that copy or verify the whole state: a new member's default time to catch up. */
     private static final Duration WHOLE_STATE_TIME =
             Duration.ofNanos(Timing.defaults().catchUpTimeoutNanos());
-
-    private static final String WITHOUT_ADMINISTRATION = "its service is not a ReplicatedNode and has no GroupAdmin";
 
     /** Receives the progress of a backup or restore. */
     @FunctionalInterface
@@ -78,15 +72,11 @@ public final class AdminClient implements AutoCloseable {
     }
 
     private final Cluster cluster;
-    private final Fallback fallback;
-    private final NetClient<Admin> client;
-    private final NetClient<Maintenance> maintenance;
+    private final Requests requests;
 
     private AdminClient(Cluster cluster, Fallback fallback) {
         this.cluster = cluster;
-        this.fallback = fallback;
-        this.client = cluster.connect(Admin.class);
-        this.maintenance = cluster.connect(Maintenance.class);
+        this.requests = new Requests(cluster, fallback);
     }
 
     /** Returns a client, which connects at its first request. */
@@ -106,13 +96,7 @@ public final class AdminClient implements AutoCloseable {
      * @throws RpcError if no node reports its status in time, or the credentials are refused
      */
     public Admin.StatusOk status() {
-        var request = new Admin.Status();
-        try {
-            return (Admin.StatusOk)
-                    orFallback(client.ask(request, cluster.timeout()).join(), request, cluster.timeout());
-        } catch (RpcError e) {
-            throw withoutEffect(e);
-        }
+        return requests.status();
     }
 
     /**
@@ -122,13 +106,7 @@ public final class AdminClient implements AutoCloseable {
      *     {@link ErrorCode#NOT_SUPPORTED} if the node runs an earlier release
      */
     public Maintenance.LivenessOk liveness() {
-        var request = new Maintenance.Liveness();
-        try {
-            return (Maintenance.LivenessOk)
-                    replyOf(maintenance.ask(request, cluster.timeout()).join());
-        } catch (RpcError e) {
-            throw withoutEffect(e);
-        }
+        return requests.liveness();
     }
 
     /**
@@ -139,8 +117,7 @@ public final class AdminClient implements AutoCloseable {
      * @throws RpcError if the node is not a member or does not answer, or if no other voter can take over from it
      */
     public void drain(String node) {
-        var unused = replyOf(
-                maintenance.call(new Maintenance.Drain(node), cluster.timeout()).join());
+        requests.maintain(new Maintenance.Drain(node));
     }
 
     /**
@@ -149,16 +126,7 @@ public final class AdminClient implements AutoCloseable {
      * @throws RpcError if the node is not a member or does not answer
      */
     public void undrain(String node) {
-        var unused = replyOf(maintenance
-                .call(new Maintenance.Undrain(node), cluster.timeout())
-                .join());
-    }
-
-    private static Maintenance replyOf(Outcome<Maintenance> outcome) {
-        if (isUnsupported(outcome)) {
-            throw unsupported(WITHOUT_ADMINISTRATION);
-        }
-        return outcome.orThrow();
+        requests.maintain(new Maintenance.Undrain(node));
     }
 
     /**
@@ -186,7 +154,7 @@ public final class AdminClient implements AutoCloseable {
      */
     public List<String> removeMember(String node) {
         return change(
-                () -> ((Admin.MembersOk) call(new Admin.RemoveMember(node), cluster.timeout())).voters(),
+                () -> ((Admin.MembersOk) requests.call(new Admin.RemoveMember(node), cluster.timeout())).voters(),
                 status -> Optional.of(status.voters()).filter(voters -> !voters.contains(node)));
     }
 
@@ -199,7 +167,7 @@ public final class AdminClient implements AutoCloseable {
      */
     public String transferLeadership(String node) {
         return change(
-                () -> ((Admin.TransferOk) call(new Admin.Transfer(node), cluster.timeout())).leader(),
+                () -> ((Admin.TransferOk) requests.call(new Admin.Transfer(node), cluster.timeout())).leader(),
                 status -> status.leader().filter(node::equals));
     }
 
@@ -235,33 +203,7 @@ public final class AdminClient implements AutoCloseable {
      * @throws IOException if the file cannot be written, in which case an existing file is unchanged
      */
     public void backup(Path file, Progress progress) throws IOException {
-        var unused = BackupFile.folderOf(file);
-        for (int attempt = 1; ; attempt++) {
-            try {
-                BackupFile.write(file, download(progress));
-                return;
-            } catch (RpcError e) {
-                boolean isNodeLost = !e.isDefinite() || e.code().equals(ErrorCode.PRECONDITION_FAILED);
-                if (!isNodeLost || attempt == ATTEMPTS) {
-                    throw withoutEffect(e);
-                }
-            }
-        }
-    }
-
-    private byte[] download(Progress progress) {
-        var part = (Admin.BackupOk) callPatiently(new Admin.Backup(0, 0));
-        var state = new byte[part.size()];
-        int offset = 0;
-        while (true) {
-            System.arraycopy(part.bytes(), 0, state, offset, part.bytes().length);
-            offset += part.bytes().length;
-            progress.transferred(offset, state.length);
-            if (offset == state.length) {
-                return state;
-            }
-            part = (Admin.BackupOk) call(new Admin.Backup(part.backup(), offset), cluster.timeout());
-        }
+        transfer(progress).backup(file);
     }
 
     /**
@@ -272,88 +214,34 @@ public final class AdminClient implements AutoCloseable {
      * @throws IOException if the file cannot be read, is damaged, or is not a backup
      */
     public long restore(Path file, Progress progress) throws IOException {
-        long id = upload(BackupFile.read(file), progress);
-        var commit = new Admin.RestoreCommit(id);
-        return ((Admin.RestoreOk) repeat(commit, cluster.timeout().plus(WHOLE_STATE_TIME))).index();
+        return transfer(progress).restore(file);
     }
 
-    private long upload(byte[] state, Progress progress) {
-        try {
-            var upload = (Admin.RestoreProgress)
-                    repeat(new Admin.RestoreBegin(state.length, BackupFile.sha256(state)), cluster.timeout());
-            while (upload.received() < state.length) {
-                int from = upload.received();
-                var bytes =
-                        Arrays.copyOfRange(state, from, from + Math.min(state.length - from, upload.maxPartBytes()));
-                upload = (Admin.RestoreProgress)
-                        repeat(new Admin.RestorePart(upload.restore(), from, bytes), cluster.timeout());
-                progress.transferred(upload.received(), state.length);
-            }
-            return upload.restore();
-        } catch (RpcError e) {
-            // Whatever became of the last part, only a commit changes the state.
-            throw withoutEffect(e);
-        }
+    private BackupTransfer transfer(Progress progress) {
+        return new BackupTransfer(requests, cluster.timeout(), cluster.timeout().plus(WHOLE_STATE_TIME), progress);
     }
 
-    /** Returns a definite error for a request that changes nothing, even if it was served. */
-    private static RpcError withoutEffect(RpcError error) {
-        return error.isDefinite() ? error : new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, error.text());
-    }
-
-    /** Sends a request that takes effect at most once, again while its outcome is unknown. */
-    private Admin repeat(Admin request, Duration timeout) {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return call(request, timeout);
-            } catch (RpcError e) {
-                if (e.isDefinite() && attempt > 1) {
-                    throw new RpcError(ErrorCode.TIMEOUT, "an attempt got no reply, and the next failed: " + e.text());
-                }
-                if (e.isDefinite() || attempt == ATTEMPTS) {
-                    throw e;
-                }
-            }
-        }
+    /**
+     * Refuses the command on which the machine of a group of {@code Replica}s has halted, so that the group can go on.
+     * Every member returns to its state before that command, and the command's client gets an error.
+     *
+     * @param index the log entry of the command, as the {@linkplain #status problems} of a halted member give it
+     * @throws RpcError if no member has halted at that entry, or the group is unavailable
+     * @since 0.3.0
+     */
+    public void refuse(long index) {
+        var unused = requests.call(new GroupRequest.Refuse(requests.group(), index), cluster.timeout());
     }
 
     /** Sends a request that may take long, but does not wait that long for a cluster that cannot be reached. */
     private Admin callPatiently(Admin request) {
         var unused = status();
-        return call(request, cluster.timeout().plus(WHOLE_STATE_TIME));
-    }
-
-    private Admin call(Admin request, Duration timeout) {
-        return orFallback(client.call(request, timeout).join(), request, timeout);
-    }
-
-    private Admin orFallback(Outcome<Admin> outcome, Admin request, Duration timeout) {
-        if (isUnsupported(outcome)) {
-            boolean needsState = request instanceof Admin.Backup || request instanceof Admin.RestoreBegin;
-            return fallback.call(cluster.withTimeout(timeout), request)
-                    .orElseThrow(() -> unsupported(
-                            needsState
-                                    ? "its service is not a ReplicatedNode, and manages its own state"
-                                    : WITHOUT_ADMINISTRATION))
-                    .orThrow();
-        }
-        return outcome.orThrow();
-    }
-
-    private static boolean isUnsupported(Outcome<?> outcome) {
-        return outcome instanceof Outcome.Failed<?>(var error) && error.code().equals(ErrorCode.NOT_SUPPORTED);
-    }
-
-    private static RpcError unsupported(String otherCause) {
-        return new RpcError(
-                ErrorCode.NOT_SUPPORTED,
-                "the node does not support this request: it runs an earlier release, or " + otherCause);
+        return requests.call(request, cluster.timeout().plus(WHOLE_STATE_TIME));
     }
 
     /** Closes the connections of this client. */
     @Override
     public void close() {
-        client.close();
-        maintenance.close();
+        requests.close();
     }
 }

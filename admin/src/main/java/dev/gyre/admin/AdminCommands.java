@@ -146,4 +146,16 @@ final class AdminCommands {
             run.out().println("restored at index " + index);
         }
     }
+
+    static void refuse(Invocation run) {
+        var operand = run.operands().getFirst();
+        if (!operand.matches("[0-9]{1,18}")) {
+            throw new IllegalArgumentException(
+                    "INDEX must be the number of the log entry that status reports, but was \"" + operand + "\"");
+        }
+        try (var admin = run.admin(run.cluster())) {
+            admin.refuse(Long.parseLong(operand));
+            run.out().println("refused the command in entry " + operand);
+        }
+    }
 }

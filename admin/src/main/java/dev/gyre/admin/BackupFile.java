@@ -7,7 +7,11 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
-import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.security.DigestOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.channels.Channels;
@@ -19,23 +23,78 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes backup files. A backup file is the state's JSON object with one more field at its end, {@code
+ * Reads and writes backup files, which end with the SHA-256 digest of their content.
+ *
+ * <p>The backup of a {@code ReplicatedNode} is the state's JSON object with one more field at its end, {@code
  * "@sha256"}, which is the digest of the object without that field. A file without the field is accepted if it is one
- * complete JSON object.
+ * complete JSON object. The backup of a {@code Replica} is binary. It begins with {@code gyre-}, and is followed by a
+ * line {@code @sha256:} with the digest.
  */
 public final class BackupFile {
-    private static final Pattern TRAILER = Pattern.compile(",\"@sha256\":\"([^\"]*)\"}\\s*\\z");
+    private static final Pattern JSON_TRAILER = Pattern.compile(",\"@sha256\":\"([^\"]*)\"}\\s*\\z");
+    private static final Pattern BINARY_TRAILER = Pattern.compile("\n@sha256:(\\p{XDigit}{64})\\s*\\z");
+    private static final String BINARY_PREFIX = "gyre-";
 
-    /** The trailer has 79 bytes; an editor or a transfer may have added line ends. */
+    /** A trailer has up to 79 bytes; an editor or a transfer may have added line ends. */
     private static final int TRAILER_SEARCH_BYTES = 128;
+
+    private static final int BUFFER_BYTES = 1 << 20;
 
     /** The largest array that a JVM allocates. */
     private static final long MAX_BYTES = Integer.MAX_VALUE - 8;
+
+    /** Produces the content of a backup. */
+    @FunctionalInterface
+    interface Source {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    /** The verified content of an open file, without its trailer. */
+    static final class Content implements Closeable {
+        private final FileChannel channel;
+        private final long size;
+
+        /** Whether the trailer has replaced the last byte, which is the brace that closes a JSON object. */
+        private final boolean lacksBrace;
+
+        private final String sha256;
+
+        private Content(FileChannel channel, long size, boolean lacksBrace) throws IOException {
+            this.channel = channel;
+            this.size = size;
+            this.lacksBrace = lacksBrace;
+            var digest = newDigest();
+            for (long offset = 0; offset < size; offset += BUFFER_BYTES) {
+                digest.update(read(offset, BUFFER_BYTES));
+            }
+            sha256 = HexFormat.of().formatHex(digest.digest());
+        }
+
+        long size() {
+            return size;
+        }
+
+        String sha256() {
+            return sha256;
+        }
+
+        byte[] read(long offset, int maxBytes) throws IOException {
+            var bytes = bytesOf(channel, offset, (int) Math.min(maxBytes, size - offset));
+            if (lacksBrace && offset + bytes.length == size) {
+                bytes[bytes.length - 1] = '}';
+            }
+            return bytes;
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
+    }
 
     private BackupFile() {}
 
@@ -43,17 +102,28 @@ public final class BackupFile {
      * Writes a backup that only its owner can read. An existing file is replaced atomically, after the new content has
      * been synced to disk.
      *
-     * @param state a JSON object with at least one field, as a node sends it
+     * @param state the content as a node sends it
      * @throws IOException if the file cannot be written, in which case an existing file is unchanged
      */
     public static void write(Path file, byte[] state) throws IOException {
+        write(file, out -> out.write(state));
+    }
+
+    static void write(Path file, Source source) throws IOException {
         var folder = folderOf(file);
         var unfinished = Files.createTempFile(folder, file.getFileName() + ".", ".part");
         try {
-            try (var channel = FileChannel.open(unfinished, StandardOpenOption.WRITE)) {
+            try (var channel = FileChannel.open(unfinished, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                var digest = newDigest();
                 var out = Channels.newOutputStream(channel);
-                out.write(state, 0, state.length - 1);
-                out.write((",\"@sha256\":\"" + sha256(state) + "\"}\n").getBytes(UTF_8));
+                source.writeTo(new DigestOutputStream(out, digest));
+                var sha256 = HexFormat.of().formatHex(digest.digest());
+                if (isBinary(channel)) {
+                    out.write(("\n@sha256:" + sha256 + "\n").getBytes(UTF_8));
+                } else {
+                    channel.position(channel.size() - 1);
+                    out.write((",\"@sha256\":\"" + sha256 + "\"}\n").getBytes(UTF_8));
+                }
                 channel.force(true);
             }
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
@@ -75,31 +145,71 @@ public final class BackupFile {
     }
 
     /**
-     * Returns the JSON of the state in a backup file.
+     * Returns the content of a backup file, without its digest.
      *
-     * @throws IOException if the file cannot be read, is truncated or damaged, or is not a backup
+     * @throws IOException if the file cannot be read, is truncated or damaged, is not a backup, or exceeds 2 GiB
      */
     public static byte[] read(Path file) throws IOException {
-        if (Files.isDirectory(file) || Files.size(file) > MAX_BYTES) {
-            throw new IOException(file + " is not a backup: it is a folder, or larger than 2 GiB");
+        if (Files.size(file) > MAX_BYTES) {
+            throw new IOException(file + " is larger than 2 GiB, so it does not fit into an array");
         }
-        var bytes = Files.readAllBytes(file);
-        int from = Math.max(0, bytes.length - TRAILER_SEARCH_BYTES);
-        var trailer = TRAILER.matcher(new String(bytes, from, bytes.length - from, ISO_8859_1));
-        if (!trailer.find()) {
-            requireOneObject(file, bytes);
-            return bytes;
+        try (var content = open(file)) {
+            return content.read(0, (int) content.size());
         }
-        var state = Arrays.copyOf(bytes, from + trailer.start() + 1);
-        state[state.length - 1] = '}';
-        if (!sha256(state).equals(trailer.group(1))) {
-            throw new IOException(file + " is damaged: its content does not match its checksum."
-                    + " If you have edited it on purpose, remove the field \"@sha256\" at its end");
-        }
-        return state;
     }
 
-    private static void requireOneObject(Path file, byte[] bytes) throws IOException {
+    /** Opens a backup file and verifies it. */
+    static Content open(Path file) throws IOException {
+        if (Files.isDirectory(file)) {
+            throw new IOException(file + " is not a backup: it is a folder");
+        }
+        var channel = FileChannel.open(file);
+        try {
+            return verified(file, channel);
+        } catch (IOException | RuntimeException e) {
+            channel.close();
+            throw e;
+        }
+    }
+
+    private static Content verified(Path file, FileChannel channel) throws IOException {
+        boolean isBinary = isBinary(channel);
+        long from = Math.max(0, channel.size() - TRAILER_SEARCH_BYTES);
+        var end = new String(bytesOf(channel, from, (int) (channel.size() - from)), ISO_8859_1);
+        var trailer = (isBinary ? BINARY_TRAILER : JSON_TRAILER).matcher(end);
+        if (!trailer.find()) {
+            if (isBinary) {
+                throw new IOException(file + " is truncated: it does not end with its checksum");
+            }
+            requireOneObject(file);
+            return new Content(channel, channel.size(), false);
+        }
+        var content = new Content(channel, from + trailer.start() + (isBinary ? 0 : 1), !isBinary);
+        if (!content.sha256().equals(trailer.group(1))) {
+            throw new IOException(file + " is damaged: its content does not match its checksum."
+                    + (isBinary
+                            ? " It is a binary file, which an editor or a transfer as text may have changed"
+                            : " If you have edited it on purpose, remove the field \"@sha256\" at its end"));
+        }
+        return content;
+    }
+
+    private static boolean isBinary(FileChannel channel) throws IOException {
+        int length = (int) Math.min(BINARY_PREFIX.length(), channel.size());
+        return new String(bytesOf(channel, 0, length), ISO_8859_1).equals(BINARY_PREFIX);
+    }
+
+    private static byte[] bytesOf(FileChannel channel, long offset, int length) throws IOException {
+        var buffer = ByteBuffer.allocate(length);
+        while (buffer.hasRemaining()) {
+            if (channel.read(buffer, offset + buffer.position()) < 0) {
+                throw new EOFException("the backup file has become shorter while it was read");
+            }
+        }
+        return buffer.array();
+    }
+
+    private static void requireOneObject(Path file) throws IOException {
         // A state may hold keys and numbers of any length.
         var unlimited = StreamReadConstraints.builder()
                 .maxNameLength(Integer.MAX_VALUE)
@@ -112,7 +222,7 @@ public final class BackupFile {
                 .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                 .build();
         // Unlike the parser of bytes, the parser of characters accepts an unpaired surrogate in a key.
-        try (var parser = json.createParser(new InputStreamReader(new ByteArrayInputStream(bytes), UTF_8))) {
+        try (var parser = json.createParser(new InputStreamReader(Files.newInputStream(file), UTF_8))) {
             if (parser.nextToken() != JsonToken.START_OBJECT
                     || parser.skipChildren().nextToken() != null) {
                 throw new IOException(file + " is not a backup: it does not consist of one JSON object");
@@ -122,9 +232,9 @@ public final class BackupFile {
         }
     }
 
-    static String sha256(byte[] bytes) {
+    private static MessageDigest newDigest() {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every Java platform has SHA-256", e);
         }

@@ -155,7 +155,7 @@ public final class AdministeredGroup {
                     case Admin.RemoveMember remove -> leaderRequests.remove(remove, mayForward);
                     case Admin.Transfer transfer -> leaderRequests.transfer(transfer, mayForward);
                     case Admin.Backup(long id, int offset) ->
-                        Promises.andThen(state().readBackup(id, offset), AdministeredGroup::backupOk);
+                        Promises.andThen(state().readBackup(id, offset), part -> backupOk(part, offset));
                     case Admin.RestoreBegin(int size, var sha256) ->
                         state().beginUpload(size, sha256).map(AdministeredGroup::progress);
                     case Admin.RestorePart(long id, int offset, var bytes) ->
@@ -167,12 +167,13 @@ public final class AdministeredGroup {
                 });
     }
 
-    private static Promise<Admin> backupOk(GroupRequest.BackupPart part) {
-        if (part.size() > Integer.MAX_VALUE) {
+    private static Promise<Admin> backupOk(GroupRequest.BackupPart part, int offset) {
+        // The clients of earlier releases overwrite the last byte of a backup, which they take for a closing brace.
+        if (part.size() > Integer.MAX_VALUE || (offset == 0 && part.bytes()[0] != '{')) {
             throw new RpcError(
                     ErrorCode.ABORT,
-                    "the backup has " + part.size() + " bytes, which is too large for this request: use raft-admin or"
-                            + " AdminClient of release 0.3.0 or later");
+                    "this request serves only backups that are JSON of less than 2 GiB: use raft-admin or AdminClient"
+                            + " of release 0.3.0 or later");
         }
         return Promises.ok(new Admin.BackupOk(part.backup(), (int) part.size(), part.bytes()));
     }

@@ -1,5 +1,6 @@
 package dev.gyre.replica.thread;
 
+import dev.gyre.replica.client.Transport;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

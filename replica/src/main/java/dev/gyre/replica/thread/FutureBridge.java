@@ -7,6 +7,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.client.ClientCore;
 import dev.gyre.replica.client.Submission;
+import dev.gyre.replica.client.Transport;
 import dev.gyre.replica.wire.Answer;
 import java.time.Duration;
 import java.util.Optional;

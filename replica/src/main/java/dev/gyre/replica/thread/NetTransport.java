@@ -5,6 +5,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.net.NetClient;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.client.Transport;
 import dev.gyre.replica.wire.JsonProtocol;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;

@@ -11,6 +11,7 @@ import dev.gyre.replica.Published;
 import dev.gyre.replica.ReplicaProtocol;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;

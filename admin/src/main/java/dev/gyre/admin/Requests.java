@@ -1,0 +1,119 @@
+package dev.gyre.admin;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
+import dev.gyre.net.NetClient;
+import dev.gyre.raft.admin.GroupRequest;
+import dev.gyre.raft.replicated.Admin;
+import dev.gyre.raft.replicated.Maintenance;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/** Sends administrative requests to the group that a {@link Cluster} names, in the form that its nodes understand. */
+final class Requests implements AutoCloseable {
+    private static final String WITHOUT_ADMINISTRATION =
+            "its service is neither a Replica nor a ReplicatedNode, and has no GroupAdmin";
+
+    private final Cluster cluster;
+    private final AdminClient.Fallback fallback;
+    private final NetClient<Admin> mainGroup;
+    private final NetClient<GroupRequest> anyGroup;
+    private final NetClient<Maintenance> maintenance;
+
+    Requests(Cluster cluster, AdminClient.Fallback fallback) {
+        this.cluster = cluster;
+        this.fallback = fallback;
+        mainGroup = cluster.connect(Admin.class);
+        anyGroup = cluster.connect(GroupRequest.class);
+        maintenance = cluster.connect(Maintenance.class);
+    }
+
+    /** Returns the name of the group as a {@link GroupRequest} has it. */
+    String group() {
+        return cluster.group().orElse("");
+    }
+
+    /** Returns the status of the first node that answers. */
+    Admin.StatusOk status() {
+        var request = new Admin.Status();
+        var timeout = cluster.timeout();
+        return (Admin.StatusOk) withoutEffect(() -> cluster.group().isPresent()
+                ? unwrap(anyGroup.ask(new GroupRequest.ForGroup(group(), request), timeout).join())
+                : orFallback(mainGroup.ask(request, timeout).join(), request, timeout));
+    }
+
+    Maintenance.LivenessOk liveness() {
+        return (Maintenance.LivenessOk) withoutEffect(() -> replyOf(
+                maintenance.ask(new Maintenance.Liveness(), cluster.timeout()).join(), WITHOUT_ADMINISTRATION));
+    }
+
+    void maintain(Maintenance request) {
+        var unused = replyOf(maintenance.call(request, cluster.timeout()).join(), WITHOUT_ADMINISTRATION);
+    }
+
+    Admin call(Admin request, Duration timeout) {
+        return cluster.group().isPresent()
+                ? unwrap(anyGroup.call(new GroupRequest.ForGroup(group(), request), timeout).join())
+                : orFallback(mainGroup.call(request, timeout).join(), request, timeout);
+    }
+
+    /** Sends a request that nodes before release 0.3.0 do not know. */
+    GroupRequest call(GroupRequest request, Duration timeout) {
+        return replyOf(anyGroup.call(request, timeout).join(), "its service is not a Replica");
+    }
+
+    private static Admin unwrap(Outcome<GroupRequest> outcome) {
+        return ((GroupRequest.ForGroupOk) replyOf(outcome, "its service is not a Replica")).reply();
+    }
+
+    private static <T> T replyOf(Outcome<T> outcome, String otherCause) {
+        if (isUnsupported(outcome)) {
+            throw unsupported(otherCause);
+        }
+        return outcome.orThrow();
+    }
+
+    private Admin orFallback(Outcome<Admin> outcome, Admin request, Duration timeout) {
+        if (isUnsupported(outcome)) {
+            boolean needsState = request instanceof Admin.Backup || request instanceof Admin.RestoreBegin;
+            return fallback.call(cluster.withTimeout(timeout), request)
+                    .orElseThrow(() -> unsupported(
+                            needsState
+                                    ? "its service is neither a Replica nor a ReplicatedNode, and manages its own state"
+                                    : WITHOUT_ADMINISTRATION))
+                    .orThrow();
+        }
+        return outcome.orThrow();
+    }
+
+    private static boolean isUnsupported(Outcome<?> outcome) {
+        return outcome instanceof Outcome.Failed<?>(var error) && error.code().equals(ErrorCode.NOT_SUPPORTED);
+    }
+
+    private static RpcError unsupported(String otherCause) {
+        return new RpcError(
+                ErrorCode.NOT_SUPPORTED,
+                "the node does not support this request: it runs an earlier release, or " + otherCause);
+    }
+
+    /** Makes requests that change nothing even if they are served, so that every failure is definite. */
+    static <T> T withoutEffect(Supplier<T> requests) {
+        try {
+            return requests.get();
+        } catch (RpcError e) {
+            throw asDefinite(e);
+        }
+    }
+
+    static RpcError asDefinite(RpcError error) {
+        return error.isDefinite() ? error : new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, error.text());
+    }
+
+    @Override
+    public void close() {
+        mainGroup.close();
+        anyGroup.close();
+        maintenance.close();
+    }
+}
