@@ -18,6 +18,8 @@ final class DiskOffice extends Office implements DiskMachine<Office.Command, Off
         int restores;
     }
 
+    static final int STATE_BYTES = 13;
+
     private final Disk disk;
 
     DiskOffice(Disk disk) {
@@ -28,7 +30,7 @@ final class DiskOffice extends Office implements DiskMachine<Office.Command, Off
     }
 
     private byte[] save() {
-        return ByteBuffer.allocate(13)
+        return ByteBuffer.allocate(STATE_BYTES)
                 .putInt(count)
                 .put((byte) (isLeased ? 1 : 0))
                 .putLong(noise)

@@ -10,6 +10,7 @@ import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.storage.EntryCodec;
+import dev.gyre.replica.wire.Wire;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,8 +57,7 @@ class MachineTest {
             script.expect(() -> client.submit(Bank.deposit("a", 1)), Bank.balanceOf(1));
             script.pause(Duration.ofSeconds(15));
             script.expect(() -> client.submit(Bank.deposit("a", 1)), Bank.balanceOf(2));
-            script.then(() -> assertThat(script.sent(ReplicaProtocol.SessionExpired.class))
-                    .isPositive());
+            script.then(() -> assertThat(script.sent(Wire.Opened.class).stream().distinct()).hasSize(2));
         });
     }
 
@@ -96,8 +96,7 @@ class MachineTest {
                             .toList()),
                     replies -> assertThat(replies.orThrow()).allMatch(Outcome.Ok.class::isInstance));
             // A member that does not lead forwards each request, which then counts twice.
-            script.then(
-                    () -> assertThat(script.sent(ReplicaProtocol.Submit.class)).isLessThan(6L * commands));
+            script.then(() -> assertThat(script.sent(Wire.Submit.class).stream().mapToInt(request -> request.commands().size()).sum()).isBetween(commands, 6 * commands));
         });
     }
 

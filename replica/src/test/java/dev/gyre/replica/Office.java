@@ -5,6 +5,7 @@ import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 
 /** The machine of the sweep: a counter that publishes every value, and one lease. */
 class Office implements Machine<Office.Command, Office.Reply> {
@@ -14,6 +15,9 @@ class Office implements Machine<Office.Command, Office.Reply> {
 
     /** Takes the next number. The id is unique, so that a second application would show. */
     record Count(int id) implements Command {}
+
+    /** Throws after it has changed the state. */
+    record Fail() implements Command {}
 
     record GetCount() implements Command {}
 
@@ -32,6 +36,9 @@ class Office implements Machine<Office.Command, Office.Reply> {
     boolean isLeased;
     long noise;
 
+    /** Learns the index of every count that this replica applies. */
+    transient BiConsumer<Long, Counted> auditor = (index, counted) -> {};
+
     @Override
     public boolean isQuery(Command command) {
         return command instanceof GetCount;
@@ -44,7 +51,12 @@ class Office implements Machine<Office.Command, Office.Reply> {
                 noise ^= context.random().nextLong() + context.time().toNanos();
                 var counted = new Counted(id, ++count);
                 context.publish("count", counted);
+                auditor.accept(context.index(), counted);
                 yield counted;
+            }
+            case Fail() -> {
+                count += 1000;
+                throw new IllegalStateException("a mistake in the machine");
             }
             case GetCount() -> new Counted(0, count);
             case Acquire() -> {

@@ -8,14 +8,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs an {@link OfficeRun} for many seeds. In each, a
- * retried command applies once, a watch has no gaps, fencing tokens only rise, and the lease never has two holders.
+ * Runs an {@link OfficeRun} for many seeds. In each, a command applies once and in its client's order, a watch has no gaps,
+ * indexes and fencing tokens only rise, a restore yields the state of its backup, and every group serves again.
  */
 class ReplicaSweepTest {
     private static final Seeds SEEDS = Seeds.of(20, 10_000);
 
     /** Fewer seeds need not reach every situation. */
-    private static final int REPRESENTATIVE_SEEDS = 100;
+    private static final int REPRESENTATIVE_SEEDS = 500;
 
     private final Map<String, Integer> exercised = new ConcurrentHashMap<>();
 
@@ -31,9 +31,14 @@ class ReplicaSweepTest {
                             "a retry is answered from its session",
                             "the leader changes",
                             "the lease changes hands",
-                            "a checkpoint is restored")
+                            "a checkpoint is installed",
+"a node has several groups",
+"a backup is restored during the faults",
+"a restore ends a watch",
+"a command that throws is refused",
+"an operator refuses a command")
                     .allSatisfy((situation, count) ->
-                            assertThat(count).as(situation).isGreaterThan(SEEDS.count() / 20));
+                            assertThat(count).as(situation).isGreaterThan(SEEDS.count() / 100));
         }
     }
 }

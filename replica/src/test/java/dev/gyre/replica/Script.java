@@ -12,6 +12,7 @@ import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ final class Script {
     /** Each step receives the action that starts the next. */
     private final Deque<Consumer<Runnable>> steps = new ArrayDeque<>();
 
-    private final List<ReplicaProtocol> messages = new ArrayList<>();
+    private final List<Wire> messages = new ArrayList<>();
     private boolean isComplete;
 
     private Script(SimulationRun<ReplicaProtocol> run) {
@@ -39,7 +40,7 @@ final class Script {
         run.observe(new SimulatedNetwork.Observer() {
             @Override
             public void sent(long number, Letter letter) {
-                if (letter.payload() instanceof ReplicaProtocol message) {
+                if (letter.payload() instanceof Wire message) {
                     messages.add(message);
                 }
             }
@@ -81,9 +82,17 @@ final class Script {
         return NodeClient.in(run, spec);
     }
 
-    /** Returns the number of messages of a type that have been sent so far. */
-    long sent(Class<? extends ReplicaProtocol> type) {
-        return messages.stream().filter(type::isInstance).count();
+    <C, R> NodeClient<C, R> client(String group, ReplicaSpec<C, R, ?> spec) {
+        return NodeClient.in(run, group, spec);
+    }
+
+    Operator operator(String group) {
+        return new Operator(run, group);
+    }
+
+    /** Returns the messages of a type that have been sent so far. */
+    <T extends Wire> List<T> sent(Class<T> type) {
+        return messages.stream().filter(type::isInstance).map(type::cast).toList();
     }
 
     void then(Runnable action) {
@@ -114,6 +123,16 @@ final class Script {
             assertion.accept(outcome);
             next.run();
         }));
+    }
+
+    /** Makes a request that has to succeed, and passes its reply on. */
+    <T> void get(Supplier<Promise<T>> request, Consumer<T> receiver) {
+        call(request, outcome -> receiver.accept(outcome.orThrow()));
+    }
+
+    /** Makes a request that has to fail definitely, with an error that contains the given texts. */
+    <T> void expectError(Supplier<Promise<T>> request, String... texts) {
+        call(request, outcome -> assertThat(definiteError(outcome).text()).contains(texts));
     }
 
     <T> void expect(Supplier<Promise<T>> request, T reply) {
