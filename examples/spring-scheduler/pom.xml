@@ -17,8 +17,7 @@
   <properties>
     <java.version>21</java.version>
     <gyre.version>0.3.0</gyre.version>
-    <!-- Gyre needs later versions of Jackson and Netty than Spring Boot 3.5 would select. -->
-    <jackson-bom.version>2.22.3</jackson-bom.version>
+    <!-- Gyre needs a later version of Netty than Spring Boot 3.5 would select. -->
     <netty.version>4.2.21.Final</netty.version>
   </properties>
 

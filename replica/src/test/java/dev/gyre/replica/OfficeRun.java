@@ -64,7 +64,7 @@ final class OfficeRun {
                 return ByteBuffer.wrap(backup).getInt(backup.length - DiskOffice.STATE_BYTES);
             }
             var field = COUNT.matcher(new String(backup, StandardCharsets.ISO_8859_1));
-            assertThat(field.find()).as("the backup has a count").isTrue();
+            assertThat(field.find()).as("a count in %s", new String(backup, StandardCharsets.ISO_8859_1)).isTrue();
             return Integer.parseInt(field.group(1));
         }
     }

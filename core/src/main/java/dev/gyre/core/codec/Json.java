@@ -36,26 +36,27 @@ public final class Json {
     private static JsonMapper build() {
         JacksonVersion.check();
         var builder = JsonMapper.builder()
-            .addModule(new ParameterNamesModule())
-            .addModule(new Jdk8Module())
-            .addModule(new JavaTimes())
-            .addModule(new JdkValues())
-            .accessorNaming(new RecordComponentsOnlyNaming())
-            .annotationIntrospector(
-                    AnnotationIntrospector.pair(RequiredUnlessNullable.beforeJacksons(), AnnotationIntrospector.pair(new SealedTypeIntrospector(), new KotlinIntrospector())))
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
-            .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
-            .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
-            .withCoercionConfig(
-                    LogicalType.Textual,
-                    config -> config.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
-                            .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
-                            .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
-            .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
-            .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES) // BigDecimal 2.20 does not equal 2.2
-            .defaultPropertyInclusion(
-                    JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS));
+                .addModule(new ParameterNamesModule())
+                .addModule(new Jdk8Module())
+                .addModule(new JavaTimes())
+                .addModule(new JdkValues())
+                .accessorNaming(new RecordComponentsOnlyNaming())
+                .annotationIntrospector(AnnotationIntrospector.pair(
+                        RequiredUnlessNullable.beforeJacksons(),
+                        AnnotationIntrospector.pair(new SealedTypeIntrospector(), new KotlinIntrospector())))
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
+                .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+                .withCoercionConfig(
+                        LogicalType.Textual,
+                        config -> config.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
+                                .setCoercion(CoercionInputShape.Float, CoercionAction.Fail)
+                                .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
+                .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
+                .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES) // BigDecimal 2.20 does not equal 2.2
+                .defaultPropertyInclusion(
+                        JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS));
         KotlinClasses.module().ifPresent(builder::addModule); // it adds to the introspectors, so it comes after them
         return builder.build();
     }

@@ -11,8 +11,9 @@ import java.util.Optional;
  */
 public final class KotlinClasses {
     /** The remedy for a Kotlin class that Jackson cannot handle without its module. */
-    static final String ADD_MODULE = "Add com.fasterxml.jackson.module:jackson-module-kotlin to the dependencies, in the"
-            + " version of jackson-databind";
+    static final String ADD_MODULE =
+            "Add com.fasterxml.jackson.module:jackson-module-kotlin to the dependencies, in the"
+                    + " version of jackson-databind";
 
     private static final String PACKAGE = "com.fasterxml.jackson.module.kotlin.";
 
@@ -20,7 +21,8 @@ public final class KotlinClasses {
         @Override
         protected Boolean computeValue(Class<?> type) {
             return Arrays.stream(type.getDeclaredAnnotations())
-                    .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
+                    .anyMatch(
+                            annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));
         }
     };
 

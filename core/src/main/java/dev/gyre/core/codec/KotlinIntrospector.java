@@ -23,7 +23,8 @@ final class KotlinIntrospector extends NopAnnotationIntrospector {
 
     @Override
     public @Nullable Object findNamingStrategy(AnnotatedClass type) {
-        return KotlinClasses.includes(type.getRawType()) && KotlinClasses.module().isPresent()
+        return KotlinClasses.includes(type.getRawType())
+                        && KotlinClasses.module().isPresent()
                 ? new SetterNames(type.getRawType())
                 : null;
     }

@@ -178,6 +178,19 @@ public final class TrustedJson {
         type.writeFields(record, out, Json.MAPPER.getSerializerProviderInstance());
     }
 
+    /**
+     * Copies the value at which a parser stands, without rounding its numbers. Jackson has a method for this only from
+     * version 2.21 on.
+     */
+    public static void copyExactly(JsonParser in, JsonGenerator out) throws IOException {
+        int depth = 0;
+        do {
+            var token = in.currentToken();
+            depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            out.copyCurrentEventExact(in);
+        } while (depth > 0 && in.nextToken() != null);
+    }
+
     /** Returns whether a failure concerns the tokens or their limits, rather than their mapping to a type. */
     public static boolean isRefusedByParser(Throwable failure) {
         for (var cause = failure; cause != null; cause = cause.getCause()) {

@@ -98,15 +98,20 @@ public final class ValueTypeCheck {
         if (isObject) {
             for (var field : raw.getDeclaredFields()) {
                 if ((field.getModifiers() & (Modifier.FINAL | Modifier.TRANSIENT)) == 0 && !field.isSynthetic()) {
-                    throw refused(field, "belongs to a Kotlin object, of which a process has only one. Declare a class");
+                    throw refused(
+                            field, "belongs to a Kotlin object, of which a process has only one. Declare a class");
                 }
             }
         }
-        if (KotlinClasses.module().isPresent() || raw.isRecord() || raw.getName().equals("kotlin.Unit")) {
+        if (KotlinClasses.module().isPresent()
+                || raw.isRecord()
+                || raw.getName().equals("kotlin.Unit")) {
             return;
         }
         boolean needsModule = isObject
-                || (raw.isSealed() && raw.isInterface() && !SealedTypes.leavesOf(raw).allMatch(Class::isRecord))
+                || (raw.isSealed()
+                        && raw.isInterface()
+                        && !SealedTypes.leavesOf(raw).allMatch(Class::isRecord))
                 || ((!isState || KotlinClasses.isData(raw)) && !isCreatable(type));
         if (needsModule) {
             throw new IllegalArgumentException(
@@ -152,7 +157,10 @@ public final class ValueTypeCheck {
         var writing = Json.MAPPER.getSerializationConfig().introspect(type);
         if (writing.findJsonValueAccessor() != null
                 || writing.findAnyGetter() != null
-                || Json.MAPPER.getSerializationConfig().getAnnotationIntrospector().findSerializer(writing.getClassInfo())
+                || Json.MAPPER
+                                .getSerializationConfig()
+                                .getAnnotationIntrospector()
+                                .findSerializer(writing.getClassInfo())
                         != null) {
             return; // its author has decided on its JSON
         }
@@ -178,12 +186,18 @@ public final class ValueTypeCheck {
             if (!isCarried && !isIgnored(field, type) && canBeGiven(field, raw, reading)) {
                 throw refused(
                         field,
-                        "would be lost, because Jackson does not both write and read it. "
-                                + (KotlinClasses.includes(raw) && KotlinClasses.module().isEmpty()
-                                        ? KotlinClasses.ADD_MODULE
-                                        : "Make it public, annotate it with @JsonProperty, or mark it transient"));
+                        "would be lost, because Jackson does not both write and read it. " + remedyForFieldOf(raw));
             }
         }
+    }
+
+    private static String remedyForFieldOf(Class<?> type) {
+        if (!KotlinClasses.includes(type)) {
+            return "Make it public, annotate it with @JsonProperty, or mark it transient";
+        }
+        return KotlinClasses.module().isEmpty()
+                ? KotlinClasses.ADD_MODULE
+                : "Make it public, annotate it with @field:JsonProperty, or mark it @Transient";
     }
 
     private static String remedyFor(JavaType type) {
@@ -201,7 +215,8 @@ public final class ValueTypeCheck {
     }
 
     private static boolean isSettable(BeanPropertyDefinition read, BeanPropertyDefinition written) {
-        return read.getName().equals(written.getName()) && (read.couldDeserialize() || isContainer(read.getRawPrimaryType()));
+        return read.getName().equals(written.getName())
+                && (read.couldDeserialize() || isContainer(read.getRawPrimaryType()));
     }
 
     private boolean isIgnored(Field field, JavaType owner) {
@@ -233,7 +248,8 @@ public final class ValueTypeCheck {
                 .filter(property -> property.couldDeserialize() && property.getRawPrimaryType() == field.getType())
                 .count();
         return Stream.<Executable>concat(Arrays.stream(owner.getDeclaredConstructors()), methods)
-                .filter(code -> !code.isSynthetic() && !Modifier.isPrivate(code.getModifiers()) && !known.contains(code))
+                .filter(code ->
+                        !code.isSynthetic() && !Modifier.isPrivate(code.getModifiers()) && !known.contains(code))
                 .anyMatch(code -> Arrays.stream(code.getParameterTypes())
                                 .filter(parameter -> parameter == field.getType())
                                 .count()

@@ -27,7 +27,8 @@ final class Contents {
             case Map<?, ?> map -> map.entrySet();
             case Object[] array -> Arrays.asList(array);
             case ObjectNode object -> object.properties();
-            case ArrayNode array -> StreamSupport.stream(array.spliterator(), false).toList();
+            case ArrayNode array ->
+                StreamSupport.stream(array.spliterator(), false).toList();
             default -> null;
         };
     }

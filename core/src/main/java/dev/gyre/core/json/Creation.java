@@ -29,7 +29,9 @@ enum Creation {
             return allocate(bean.handledType());
         }
         var instantiator = bean.getValueInstantiator();
-        return this == BY_JACKSON && instantiator.canCreateFromObjectWith() ? null : instantiator.createUsingDefault(context);
+        return this == BY_JACKSON && instantiator.canCreateFromObjectWith()
+                ? null
+                : instantiator.createUsingDefault(context);
     }
 
     private static Object allocate(Class<?> type) throws IOException {
@@ -43,7 +45,8 @@ enum Creation {
                             Object.class.getConstructor());
             return constructor.newInstance();
         } catch (ReflectiveOperationException e) {
-            throw new IOException("cannot create a " + type.getName() + ": give it a constructor without parameters", e);
+            throw new IOException(
+                    "cannot create a " + type.getName() + ": give it a constructor without parameters", e);
         }
     }
 }

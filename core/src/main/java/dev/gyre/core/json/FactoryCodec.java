@@ -54,6 +54,7 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
     private final List<WeakReference<Object>> returned = new ArrayList<>();
 
     /** A codec that has been verified with the initial state. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Trial(Creation creation, StateCodec<State> codec, byte[] snapshot) {
         static Trial of(Object initial, List<Class<?>> roots, Creation creation) throws UnrestorableStateException {
             var state = new State(initial);
@@ -80,7 +81,9 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
             var trial = firstTrial(initial, roots, fallback);
             var copy = trial.codec.decodeWithFields(trial.snapshot);
             var comparison = new FactorySettings.Finder(
-                    initial, copy.state().machine(), trial.codec.read(trial.snapshot).machine());
+                    initial,
+                    copy.state().machine(),
+                    trial.codec.read(trial.snapshot).machine());
             isFilled = hasDefaultConstructor
                     || trial.creation != Creation.BY_JACKSON
                     || (isPlainClass(actualType)
@@ -143,8 +146,13 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
 
     private static boolean isState(String name, Class<?> type) {
         return Members.of(type).storedAs(name) != null
-                || Json.MAPPER.getSerializationConfig().introspect(Json.MAPPER.constructType(type)).findProperties().stream()
-                        .anyMatch(property -> property.couldSerialize() && property.getName().equals(name));
+                || Json.MAPPER
+                        .getSerializationConfig()
+                        .introspect(Json.MAPPER.constructType(type))
+                        .findProperties()
+                        .stream()
+                        .anyMatch(property ->
+                                property.couldSerialize() && property.getName().equals(name));
     }
 
     @Override
@@ -162,9 +170,10 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
         Object copy = decoded.state().machine();
         S made = factory.get();
         if (made.getClass() != actualType || copy.getClass() != actualType) {
-            throw new IllegalArgumentException("the factory returned a " + made.getClass().getName()
-                    + " for the snapshot of a " + copy.getClass().getName() + ", but it must always return a "
-                    + actualType.getName());
+            throw new IllegalArgumentException(
+                    "the factory returned a " + made.getClass().getName()
+                            + " for the snapshot of a " + copy.getClass().getName() + ", but it must always return a "
+                            + actualType.getName());
         }
         boolean isNew = register(made);
         if (!isNew) {

@@ -147,7 +147,8 @@ final class FactorySettings {
             ClassUtil.checkAndFixAccess(constructor, true);
             return constructor.newInstance(values);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException("cannot create a " + record.getClass().getName() + ": " + e, e);
+            throw new IllegalArgumentException(
+                    "cannot create a " + record.getClass().getName() + ": " + e, e);
         }
     }
 
@@ -307,7 +308,11 @@ final class FactorySettings {
                 }
             } else if (isConfigured || mayBeShared(owner, field)) {
                 settings.add(new Setting(
-                        owner.place, field, isConfigured, new WeakReference<>(owner.original), new WeakReference<>(value)));
+                        owner.place,
+                        field,
+                        isConfigured,
+                        new WeakReference<>(owner.original),
+                        new WeakReference<>(value)));
                 if (isConfigured && reaches(value, identitySetOf(root.original), root.original, false)) {
                     referenceToRoot = referenceToRoot.or(() -> Optional.of(path));
                 }

@@ -73,10 +73,11 @@ final class FieldSurvey {
      */
     Optional<String> renaming(Optional<FieldSurvey> rewritten) {
         return classes.entrySet().stream()
-                .flatMap(fields -> fields
-                        .getValue()
-                        .renaming(nulls, rewritten.map(survey -> survey.classes.get(fields.getKey())))
-                        .stream())
+                .flatMap(fields ->
+                        fields
+                                .getValue()
+                                .renaming(nulls, rewritten.map(survey -> survey.classes.get(fields.getKey())))
+                                .stream())
                 .findFirst();
     }
 
@@ -103,7 +104,8 @@ final class FieldSurvey {
             return;
         }
         var named = kind == null ? null : catalog.classNamed(kind);
-        var type = named != null && declared.isTypeOrSuperTypeOf(named) ? ShapeReader.narrow(declared, named) : declared;
+        var type =
+                named != null && declared.isTypeOrSuperTypeOf(named) ? ShapeReader.narrow(declared, named) : declared;
         if (in.hasToken(JsonToken.START_ARRAY) || type.isMapLikeType() || shape.items() != null) {
             visitItems(in, ShapeReader.itemOf(type, false), shape);
         } else {

@@ -173,7 +173,9 @@ final class ShapeFinder {
 
     /** Returns whether Jackson by itself reads a value of the declared type as the class that it has. */
     private static boolean isImplied(Object value, Class<?> type, Class<?> declared) {
-        if (type == declared || (declared.isInterface() && declared.isSealed() && type.isRecord()) || SealedTypes.isOfKotlin(declared)) {
+        if (type == declared
+                || (declared.isInterface() && declared.isSealed() && type.isRecord())
+                || SealedTypes.isOfKotlin(declared)) {
             return true;
         }
         if (declared == JsonNode.class && value instanceof JsonNode node) {
@@ -326,7 +328,10 @@ final class ShapeFinder {
                     ByteArrayOutputStream::new,
                     out -> Json.MAPPER
                             .writerFor(
-                                    declared.isContainerType() || declared.isReferenceType() || declared.isInterface() || SealedTypes.includes(declared.getRawClass())
+                                    declared.isContainerType()
+                                                    || declared.isReferenceType()
+                                                    || declared.isInterface()
+                                                    || SealedTypes.includes(declared.getRawClass())
                                             ? declared
                                             : null)
                             .writeValue(out, value));

@@ -222,9 +222,13 @@ final class ShapeReader {
             return readPlain(declared);
         }
         var type = SealedTypes.includes(raw) ? narrow(declared, readTypeName(raw)) : declared;
-        return context.findContextualValueDeserializer(type, null) instanceof BeanDeserializer bean
-                ? readMembers(bean, type, shape.withPresentNames(Members.of(type.getRawClass())))
-                : readPlain(type);
+        if (context.findContextualValueDeserializer(type, null) instanceof BeanDeserializer bean) {
+            return readMembers(bean, type, shape.withPresentNames(Members.of(type.getRawClass())));
+        }
+        if (!in.hasToken(JsonToken.START_OBJECT)) {
+            in.nextToken(); // a deserializer expects to start behind the name of the type
+        }
+        return readPlain(type);
     }
 
     private Class<?> readTypeName(Class<?> sealed) throws IOException {

@@ -26,7 +26,8 @@ final class StateMover {
         kept.forEach(member -> member.set(from, member.get(to)));
         var type = Json.MAPPER.constructType(from.getClass());
         Map<String, AnnotatedMember> getters = new LinkedHashMap<>();
-        for (var property : Json.MAPPER.getSerializationConfig().introspect(type).findProperties()) {
+        for (var property :
+                Json.MAPPER.getSerializationConfig().introspect(type).findProperties()) {
             if (property.couldSerialize()) {
                 getters.put(property.getName(), property.getAccessor());
             }

@@ -109,7 +109,9 @@ final class StoredFields {
         }
         var description = Json.MAPPER.getSerializationConfig().introspect(Json.MAPPER.constructType(type));
         var written = description.findProperties();
-        if (members.hasOwnForm() || description.findAnyGetter() != null || written.stream().anyMatch(this::isInlined)) {
+        if (members.hasOwnForm()
+                || description.findAnyGetter() != null
+                || written.stream().anyMatch(this::isInlined)) {
             return Optional.empty(); // the names in its JSON are not those of its fields
         }
         var lacking = new ArrayList<>(lacking(nulls));
@@ -119,11 +121,13 @@ final class StoredFields {
         List<String> unknown = new ArrayList<>();
         unread.forEach((name, checksum) -> {
             boolean hasGetter = written.stream()
-                    .anyMatch(property -> property.couldSerialize() && property.getName().equals(name));
+                    .anyMatch(property ->
+                            property.couldSerialize() && property.getName().equals(name));
             boolean isChanged = rewritten
                     .filter(again -> !Objects.equals(checksum, again.unread.get(name)))
                     .isPresent();
-            boolean isDuplicate = present.stream().anyMatch(member -> member.name().equals(name));
+            boolean isDuplicate =
+                    present.stream().anyMatch(member -> member.name().equals(name));
             if (!members.ignores(name) && !isDuplicate && (!hasGetter || (isCertain && isChanged))) {
                 unknown.add(Trail.abridge(name));
             }

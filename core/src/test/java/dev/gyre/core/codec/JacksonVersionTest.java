@@ -12,10 +12,10 @@ class JacksonVersionTest {
 
     @Test
     void versionThatIsTooOldIsRefusedWithTheRemedy() {
-        JacksonVersion.check(databind(18));
+        JacksonVersion.check(databind(17));
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> JacksonVersion.check(databind(17)))
-                .withMessageContainingAll("jackson-databind 2.17.0", "jackson-bom.version");
+                .isThrownBy(() -> JacksonVersion.check(databind(16)))
+                .withMessageContainingAll("jackson-databind 2.16.0", "jackson-bom.version");
     }
 }

@@ -60,7 +60,12 @@ class JsonValuesTest {
                 var json = input.getBytes(UTF_8);
                 assertThat(outcome(() -> codec.read(json)))
                         .as("%s as %s", input, type)
-                        .isEqualTo(outcome(() -> TrustedJson.read(json, 0, json.length, in -> Optional.ofNullable(Json.MAPPER.readValue(in, type))).orElse(null)));
+                        .isEqualTo(outcome(() -> TrustedJson.read(
+                                        json,
+                                        0,
+                                        json.length,
+                                        in -> Optional.ofNullable(Json.MAPPER.readValue(in, type)))
+                                .orElse(null)));
             }
         }
     }
@@ -69,7 +74,9 @@ class JsonValuesTest {
     void commonScalarsTakeTheFastPath() {
         for (var value : List.<Object>of(-12L, 7, true, false, "ok")) {
             var kind = FlatRecord.kindOf(value.getClass()).orElseThrow();
-            var json = value instanceof String ? "\"ok\"".getBytes(UTF_8) : value.toString().getBytes(UTF_8);
+            var json = value instanceof String
+                    ? "\"ok\"".getBytes(UTF_8)
+                    : value.toString().getBytes(UTF_8);
             assertThat(FlatRecordWriter.scalar(kind, value)).isEqualTo(json);
             assertThat(FlatRecordReader.scalar(kind, json)).isEqualTo(value);
         }

@@ -123,7 +123,7 @@ class ValueTypeCheckTest {
     }
 
     sealed interface Tree {
-        record Node(List<Tree> children, Bean bean, Derived derived, Id id, JsonNode json, Instant time, byte[] bytes)
+        record Node(List<Tree> children, Bean bean, Derived derived, Id id, JsonNode json, Instant time)
                 implements Tree {}
     }
 

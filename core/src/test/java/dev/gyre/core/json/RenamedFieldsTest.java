@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Each test writes a snapshot with one class, and reads it with a later version of that class. */
+@SuppressWarnings("SameNameButDifferent") // the versions of a class have the same name
 class RenamedFieldsTest {
     @SuppressWarnings("unchecked") // the classes of the objects
     private static <A, B> B upgraded(A old, Supplier<B> factory) throws IOException {
@@ -249,7 +250,8 @@ class RenamedFieldsTest {
 
         assertRefused(() -> StateCodec.of(Nullables.class, new Nullables(null)).decode(snapshot), "counts", "comment");
         assertRefused(
-                () -> StateCodec.of(Required.class, new Required(new TreeMap<>())).decode(snapshot),
+                () -> StateCodec.of(Required.class, new Required(new TreeMap<>()))
+                        .decode(snapshot),
                 "counts",
                 "totals");
         assertThat(StateCodec.of(Aliased.class, new Aliased(new TreeMap<>()))

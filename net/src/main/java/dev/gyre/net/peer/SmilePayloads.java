@@ -130,7 +130,7 @@ final class SmilePayloads {
             JsonFactory factory = Json.MAPPER.getFactory();
             try (var text = factory.createParser(json)) {
                 text.nextToken();
-                delegate.copyCurrentStructureExact(text);
+                TrustedJson.copyExactly(text, delegate);
             }
         }
     }

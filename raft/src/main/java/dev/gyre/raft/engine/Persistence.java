@@ -149,7 +149,7 @@ final class Persistence {
 
     /** Returns an image for a backup, which includes every entry that has been delivered. */
     Promise<Images.Encoded> backup() {
-        return images.encode(() -> holder.backup(0));
+        return images.encode(holder::backup);
     }
 
     private void takeSnapshot() {

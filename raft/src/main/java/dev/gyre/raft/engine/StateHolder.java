@@ -193,9 +193,12 @@ final class StateHolder {
     }
 
     /** Captures the state for a backup. */
-    Captured backup(long deliveredIndex) throws IOException {
+    Captured backup() throws IOException {
         requireAvailable();
-        commit(deliveredIndex);
+        if (logIndex == 0 && state instanceof State.OnDisk) { // it has no commit of which to take a checkpoint
+            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "the group has not applied its first entry yet");
+        }
+        commit(0);
         return new Captured(logIndex, state.backup(), quota.mark());
     }
 
