@@ -44,6 +44,22 @@ class BackupFileTest {
     }
 
     @Test
+    void binaryBackupReadsBackUnlessItIsTruncatedOrChanged() throws IOException {
+        var file = folder.resolve("backup");
+        var content = "gyre-replica-backup-1\n\0\r\n".getBytes(UTF_8);
+        BackupFile.write(file, content);
+        assertThat(BackupFile.read(file)).isEqualTo(content);
+
+        var whole = Files.readAllBytes(file);
+        for (int length = 0; length < whole.length - "\n".length(); length++) {
+            Files.write(file, Arrays.copyOf(whole, length));
+            assertThatIOException().isThrownBy(() -> BackupFile.read(file)).withMessageContaining(file.toString());
+        }
+        Files.writeString(file, new String(whole, UTF_8).replace("\r\n", "\n"));
+        assertThatIOException().isThrownBy(() -> BackupFile.read(file)).withMessageContaining("binary file");
+    }
+
+    @Test
     void changedContentIsRefused() throws IOException {
         var file = written();
         Files.writeString(file, Files.readString(file).replace("\"1\"", "\"2\""));

@@ -17,42 +17,73 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** The contract between a replica and its machine, in the simulator. */
 class MachineTest {
     private static final ReplicaSpec<Bank.Command, Bank.Reply, Bank> BANK = ReplicaSpec.of(Bank.class, Bank::new);
-    private static final String[] ALL = {"n0", "n1", "n2"};
-
-    private static void simulate(ReplicaSpec<?, ?, ?> spec, Consumer<Script> scenario) {
-        Script.run(1, node -> new ReplicaService<>(node, spec), scenario);
-    }
 
     @Test
     void timerFiresOnceThroughARestartOfAllNodesAndIsReplacedByOneOfTheSameName() {
-        simulate(BANK, script -> {
+        Script.run(BANK, script -> {
             var client = script.client(BANK);
             var delay = Duration.ofSeconds(20);
             script.expect(() -> client.submit(new Bank.DepositLater("a", BigDecimal.ONE, delay)), Bank.balanceOf(0));
             script.expect(() -> client.submit(new Bank.DepositLater("a", BigDecimal.TEN, delay)), Bank.balanceOf(0));
             script.pause(Duration.ofSeconds(12));
-            script.restart(ALL);
+            script.restartAll();
             script.expect(() -> client.query(new Bank.GetBalance("a")), Bank.balanceOf(0));
             script.pause(Duration.ofSeconds(10));
             script.expect(() -> client.query(new Bank.GetBalance("a")), Bank.balanceOf(10));
-            script.restart(ALL);
+            script.restartAll();
             script.expect(() -> client.query(new Bank.GetBalance("a")), Bank.balanceOf(10));
+        });
+    }
+
+    @Test
+    void timerIsNotDelayedByFrequentChangesOfTheLeader() {
+        var replicas = new ArrayList<ReplicaService<?, ?, ?>>();
+        Script.run(1, node -> Script.kept(new ReplicaService<>(node, BANK), replicas), script -> {
+            var client = script.client(BANK);
+            var delay = Duration.ofSeconds(5);
+            script.expect(() -> client.submit(new Bank.DepositLater("a", BigDecimal.ONE, delay)), Bank.balanceOf(0));
+            for (int i = 0; i < 2; i++) {
+                script.pause(Duration.ofMillis(2300));
+                script.get(
+                        () -> script.operator(Wire.MAIN).transferFrom(replicas.getFirst().leader().orElseThrow()),
+                        done -> {});
+            }
+            script.expect(() -> client.query(new Bank.GetBalance("a")), Bank.balanceOf(0));
+            script.pause(Duration.ofMillis(700));
+            script.expect(() -> client.query(new Bank.GetBalance("a")), Bank.balanceOf(1));
+        });
+    }
+
+    @Test
+    void stateAboveItsQuotaAcceptsOnlyCommandsThatDoNotEnlargeIt() {
+        var spec = Registry.SPEC.withQuota(10_000);
+        Script.run(spec, script -> {
+            var client = script.client(spec);
+            var large = "x".repeat(20_000);
+            script.expect(() -> client.submit(new Registry.Put("a", large)), Optional.empty());
+            script.call(() -> client.submit(new Registry.Put("b", large)), trial -> {});
+            script.expectError(() -> client.submit(new Registry.Put("c", large)), "quota");
+            script.expect(() -> client.submit(new Registry.Remove("a")), Optional.of(large));
+            script.get(() -> client.submit(new Registry.Remove("b")), previous -> {});
+            script.pause(Duration.ofSeconds(3));
+            script.expect(() -> client.submit(new Registry.Put("c", "small")), Optional.empty());
         });
     }
 
     @Test
     void clientWhoseSessionHasExpiredOpensAnother() {
         var spec = BANK.withSessionTimeout(Duration.ofSeconds(10));
-        simulate(spec, script -> {
+        Script.run(spec, script -> {
             var client = script.client(spec);
             script.expect(() -> client.submit(Bank.deposit("a", 1)), Bank.balanceOf(1));
             script.pause(Duration.ofSeconds(15));
@@ -64,7 +95,7 @@ class MachineTest {
     @Test
     void watchThatStartsBeforeTheRetainedEventsFailsInsteadOfSkipping() {
         var spec = BANK.withEventHistory(200);
-        simulate(spec, script -> {
+        Script.run(spec, script -> {
             var client = script.client(spec);
             for (int i = 1; i <= 5; i++) {
                 script.expect(() -> client.submit(Bank.deposit("a", 1)), Bank.balanceOf(i));
@@ -88,7 +119,7 @@ class MachineTest {
     void clientSlowsDownInsteadOfRetryingWhileItsSessionIsFull() {
         int commands = 2000;
         var spec = ReplicaSpec.of(Verbose.class, Verbose::new);
-        simulate(spec, script -> {
+        Script.run(spec, script -> {
             var client = script.client(spec);
             script.call(
                     () -> Promise.all(IntStream.range(0, commands)
@@ -139,7 +170,7 @@ class MachineTest {
                 .withRaftSettings(new RaftSettings(
                         defaults.timing(), defaults.limits(), new Compaction(1024, 256, 512), defaults.leaseDrift()));
         var expected = new ByteArrayOutputStream();
-        simulate(spec, script -> {
+        Script.run(spec, script -> {
             var client = script.client(spec);
             for (int i = 0; i < 40; i++) {
                 byte[] command = {(byte) -i, 0, '"'};
@@ -149,25 +180,25 @@ class MachineTest {
                         () -> client.submit(command),
                         reply -> assertThat(reply.orThrow()).isEqualTo(content));
                 if (i == 30) {
-                    script.restart(ALL);
+                    script.restartAll();
                 }
             }
         });
-        assertThat(codec.reads).isGreaterThanOrEqualTo(ALL.length);
+        assertThat(codec.reads).isGreaterThanOrEqualTo(Script.NODES.size());
     }
 
     @Test
     void machineThatJsonCannotStoreIsRefusedAtTheStart() {
         var spec = ReplicaSpec.of(Tape.class, Tape::new);
 
-        assertThatThrownBy(() -> simulate(spec, script -> {})).hasStackTraceContaining("content");
+        assertThatThrownBy(() -> Script.run(spec, script -> {})).hasStackTraceContaining("content");
     }
 
     @Test
     void nonDeterministicMachineFailsTheSimulationWithTheFieldThatDiffers() {
         var spec = ReplicaSpec.of(ReplicaTest.Faulty.class, ReplicaTest.Faulty::new);
 
-        assertThatThrownBy(() -> simulate(spec, script -> {
+        assertThatThrownBy(() -> Script.run(spec, script -> {
                     var client = script.client(spec);
                     script.expect(() -> client.submit(new Bank.Draw()), 0L);
                 }))
@@ -196,7 +227,7 @@ class MachineTest {
 
     @Test
     void exceptionInAMachineStopsItsReplicaAndNamesTheEntry() {
-        assertThatThrownBy(() -> simulate(BANK, script -> {
+        assertThatThrownBy(() -> Script.run(BANK, script -> {
                     var client = script.client(BANK);
                     var never = new Bank.DepositLater("a", BigDecimal.ONE, Duration.ZERO);
                     script.expect(() -> client.submit(never), Bank.balanceOf(0));

@@ -1,7 +1,6 @@
 package dev.gyre.replica;
 
-import static org.awaitility.Awaitility.await;
-
+import dev.gyre.core.RpcError;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetSettings;
 import java.io.IOException;
@@ -10,12 +9,17 @@ import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /** Replicas in this JVM, with real sockets and files. */
 final class NetCluster<C, R, S extends Machine<C, R>> implements AutoCloseable {
@@ -51,6 +55,19 @@ final class NetCluster<C, R, S extends Machine<C, R>> implements AutoCloseable {
                 throw new UncheckedIOException(e);
             }
         }
+    }
+
+    /** Returns a wait that allows for a slow machine. */
+    static ConditionFactory await() {
+        return Awaitility.await().atMost(Duration.ofSeconds(60)).pollInterval(Duration.ofMillis(20));
+    }
+
+    /** Waits until a future has failed, and returns its error. */
+    static RpcError errorOf(CompletableFuture<?> future) {
+        return (RpcError) Objects.requireNonNull(
+                future.handle((value, failure) -> failure instanceof CompletionException ? failure.getCause() : failure)
+                        .join(),
+                "the request has succeeded");
     }
 
     NetSettings settings(String id) {

@@ -34,6 +34,7 @@ final class OfficeLoad {
     private final NodeClient<Office.Command, Office.Reply> reader;
     private final SortedMap<Integer, Outcome<Office.Reply>> outcomes = new TreeMap<>();
     private final List<List<Integer>> idsOfClients = new ArrayList<>();
+    private String lastFailure = "nothing has failed";
     private int submitted;
     private long watchedIndex;
     private boolean isRestoring;
@@ -149,6 +150,7 @@ final class OfficeLoad {
             if (outcome instanceof Outcome.Ok<T>(var value)) {
                 then.accept(value);
             } else {
+                lastFailure = outcome.toString();
                 run.after(RETRY_DELAY, () -> persist(request, then));
             }
         });
@@ -182,7 +184,7 @@ final class OfficeLoad {
         if (world.restores() && !isRestored) {
             run.after(RETRY_DELAY, this::requireService);
         } else {
-            persist(() -> acquire(reader, world.timeout()), granted -> isServing = true);
+            persist(() -> acquire(reader, Office.LEASE), granted -> isServing = true);
         }
     }
 
@@ -191,8 +193,8 @@ final class OfficeLoad {
     }
 
     void check() {
-        assertThat(isRestored).as("the backup has been restored").isEqualTo(world.restores());
-        assertThat(isServing).as("the group serves after the faults").isTrue();
+        assertThat(isRestored).as("the backup has been restored; %s", lastFailure).isEqualTo(world.restores());
+        assertThat(isServing).as("the group serves after the faults; %s", lastFailure).isTrue();
         assertThat(outcomes).as("the outcomes of the commands").hasSize(submitted);
         assertThat(watchedIndex).as("the index of the watch").isGreaterThanOrEqualTo(history.lastCountIndex());
         idsOfClients.forEach(history::requireOrder);

@@ -42,7 +42,7 @@ final class OfficeRun {
      * @param hasMistakes whether some commands throw
      */
     record World(List<String> groups, boolean isOnDisk, boolean isPatient, boolean restores, boolean hasMistakes) {
-        private static final Pattern COUNT = Pattern.compile("\"count\":(\\d+)");
+        private static final Pattern COUNT = Pattern.compile("\"count\":\\D*(\\d+)");
 
         static World of(long seed) {
             var random = new SplittableRandom(seed);
@@ -64,7 +64,7 @@ final class OfficeRun {
                 return ByteBuffer.wrap(backup).getInt(backup.length - DiskOffice.STATE_BYTES);
             }
             var field = COUNT.matcher(new String(backup, StandardCharsets.ISO_8859_1));
-            assertThat(field.find()).as("a count in %s", new String(backup, StandardCharsets.ISO_8859_1)).isTrue();
+            assertThat(field.find()).as("the backup has a count").isTrue();
             return Integer.parseInt(field.group(1));
         }
     }
@@ -82,9 +82,11 @@ final class OfficeRun {
 
     /** Runs the seed, and returns the names of the rare situations that it has reached. */
     Set<String> run() {
+        int founders = FOUNDERS.get(Math.floorMod(seed, FOUNDERS.size()));
+        boolean hasOneCopy = founders == 1 && world.groups().size() > 1;
         var simulation = Simulation.of(ReplicaProtocol.class, this::replicas)
-                .nodes(FOUNDERS.get(Math.floorMod(seed, FOUNDERS.size())))
-                .faults(EnumSet.allOf(FaultKind.class))
+                .nodes(founders)
+                .faults(hasOneCopy ? FaultKind.USUAL : EnumSet.allOf(FaultKind.class))
                 .extraFaults(EnumSet.allOf(ExtraFaultKind.class))
                 .chaos(CHAOS)
                 .settle(Duration.ofSeconds(60));

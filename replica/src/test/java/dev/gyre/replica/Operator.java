@@ -71,6 +71,12 @@ final class Operator {
         return call(run.anyNode(), new Admin.RestoreCommit(upload));
     }
 
+    /** Has any other member take over from the leader. */
+    Promise<Admin> transferFrom(String leader) {
+        var nodes = run.nodeIds();
+        return call(leader, new Admin.Transfer(nodes.get((nodes.indexOf(leader) + 1) % nodes.size())));
+    }
+
     Promise<List<String>> problems(String node) {
         return call(node, new Admin.Status()).map(status -> ((Admin.StatusOk) status).problems());
     }

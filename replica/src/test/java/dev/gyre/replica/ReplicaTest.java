@@ -1,13 +1,13 @@
 package dev.gyre.replica;
 
+import static dev.gyre.replica.NetCluster.await;
+import static dev.gyre.replica.NetCluster.errorOf;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.admin.AdminClient;
 import dev.gyre.admin.Cluster;
 import dev.gyre.core.ErrorCode;
-import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.net.Address;
@@ -30,15 +30,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
-import org.awaitility.Awaitility;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,19 +47,6 @@ class ReplicaTest {
 
     @TempDir
     Path folder;
-
-    @BeforeAll
-    static void allowForASlowMachine() {
-        Awaitility.setDefaultTimeout(Duration.ofSeconds(60));
-        Awaitility.setDefaultPollInterval(Duration.ofMillis(20));
-    }
-
-    private static RpcError errorOf(CompletableFuture<?> future) {
-        return (RpcError) Objects.requireNonNull(
-                future.handle((value, failure) -> failure instanceof CompletionException ? failure.getCause() : failure)
-                        .join(),
-                "the request has succeeded");
-    }
 
     @Test
     void commandsApplyOnceAndWatchesHaveNoGapsWhileEveryNodeRestarts() {

@@ -9,6 +9,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Letter;
+import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
@@ -24,6 +25,8 @@ import java.util.stream.Stream;
 
 /** A simulation of three replicas without random faults, in which each step starts when the previous one has ended. */
 final class Script {
+    static final List<String> NODES = List.of("n0", "n1", "n2");
+
     /** Enough for an election, and for the leader's next round of maintenance. */
     private static final Duration RECOVERY = Duration.ofSeconds(3);
 
@@ -62,6 +65,16 @@ final class Script {
                 });
     }
 
+    static void run(ReplicaSpec<?, ?, ?> spec, Consumer<Script> scenario) {
+        run(1, node -> new ReplicaService<>(node, spec), scenario);
+    }
+
+    /** Adds a replica to a list, and returns it. */
+    static <T> T kept(T replica, List<? super T> replicas) {
+        replicas.add(replica);
+        return replica;
+    }
+
     /** Asserts that an outcome is a definite failure, and returns its error. */
     static RpcError definiteError(Outcome<?> outcome) {
         assertThat(outcome).isInstanceOf(Outcome.Failed.class);
@@ -84,6 +97,11 @@ final class Script {
 
     <C, R> NodeClient<C, R> client(String group, ReplicaSpec<C, R, ?> spec) {
         return NodeClient.in(run, group, spec);
+    }
+
+    /** Returns a client that sends only what it is told to. */
+    SimulatedClient<Wire> rawClient() {
+        return run.client(Wire.class);
     }
 
     Operator operator(String group) {
@@ -116,6 +134,10 @@ final class Script {
         then(() -> Stream.of(nodes).map(Fault.Crash::new).forEach(run::inject));
         then(() -> Stream.of(nodes).map(Fault.Restart::new).forEach(run::inject));
         pause(RECOVERY);
+    }
+
+    void restartAll() {
+        restart(NODES.toArray(String[]::new));
     }
 
     <T> void call(Supplier<Promise<T>> request, Consumer<Outcome<T>> assertion) {

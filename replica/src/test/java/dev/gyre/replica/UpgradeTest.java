@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.SimulationFailure;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -37,6 +38,8 @@ class UpgradeTest {
 
         record GetVersion() implements Command {}
 
+        record Several(List<Command> commands) implements Command {}
+
         long total;
 
         @Override
@@ -44,6 +47,7 @@ class UpgradeTest {
             return switch (command) {
                 case Add(long amount) -> set(total + amount);
                 case Reset() -> set(0);
+                case Several(var commands) -> commands.stream().mapToLong(each -> apply(each, context)).sum();
                 case GetVersion() -> (long) context.version();
             };
         }
@@ -103,6 +107,21 @@ class UpgradeTest {
             script.expect(() -> client.submit(new Second.Reset()), 0L);
             script.expect(() -> client.query(new Second.GetVersion()), 2L);
         });
+    }
+
+    @Test
+    void commandNeedsTheVersionOfACommandThatItContains() {
+        var spec = SECOND.withVersion(1);
+        Script.run(spec, script -> {
+            var client = script.client(spec);
+            script.expect(() -> client.submit(new Second.Several(List.of(new Second.Add(5)))), 5L);
+            script.call(() -> client.submit(new Second.Several(List.of(new Second.Reset()))), UpgradeTest::assertNotActive);
+        });
+    }
+
+    @Test
+    void newGroupStartsInTheVersionOfItsFounders() {
+        Script.run(SECOND, script -> script.expect(() -> script.client(SECOND).submit(new Second.GetVersion()), 2L));
     }
 
     @Test

@@ -80,7 +80,9 @@ final class Applier {
                 return;
             }
             if (!hooks.equals(SimulationHooks.NONE) && result.get().summary().failure().isEmpty()) {
-                storage.comparable().ifPresent(state -> hooks.applied(name, index, state));
+                // An earlier process may have applied the call that has been refused since.
+var history = name + machine.lastRefused().map(call -> " without " + call).orElse("");
+storage.comparable().ifPresent(state -> hooks.applied(history, index, state));
             }
             changed(result.get().summary());
             answer.complete(result.get().answer());

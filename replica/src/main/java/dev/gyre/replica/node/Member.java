@@ -122,7 +122,9 @@ public final class Member<C, R, S extends Machine<C, R>> {
         var members = new Members(node, raft, json, address);
         hashes = new HashComparison(
                 node, members, storage, engine, group, program.version(), settings.hashInterval(), meters);
-        leadership = new Leadership(node, raft, engine, members, term -> leaderOf(term, node, members), options);
+        // Drawn once, because the first entry of an attempt to lead may still be committed after a second attempt.
+        long newGroup = node.random().nextLong(1, 1L << 53);
+        leadership = new Leadership(node, raft, engine, members, term -> leaderOf(term, newGroup, node, members), options);
         applier.onChange(this::stateChanged);
         boolean rollsBack = settings.rollsBack().orElse(hooks.equals(SimulationHooks.NONE));
         recovery = new Recovery(node, raft, engine, machine, applier, members, leadership, group, rollsBack);
@@ -139,10 +141,10 @@ public final class Member<C, R, S extends Machine<C, R>> {
         return ReplicaFlags.in(node.arguments()).quotaOr(settings.quotaBytes().orElse(usual));
     }
 
-    private Leader leaderOf(long term, NodeContext<?, Runnable> node, Members members) {
+    private Leader leaderOf(long term, long newGroup, NodeContext<?, Runnable> node, Members members) {
         var summary = applier.summary();
         clock.applied(summary.timeNanos(), false);
-        return new Leader(node, engine, applier, members, hashes, settings, new Stamps(node, clock, summary, term));
+        return new Leader(node, engine, applier, members, hashes, settings, new Stamps(node, clock, summary, term, newGroup));
     }
 
     private final class Driver implements Engine.Driver {

@@ -15,11 +15,12 @@ final class Stamps {
     private final long term;
     private boolean isBinary;
 
-    Stamps(NodeContext<?, ?> node, GroupClock clock, Summary state, long term) {
+    /** @param newGroup the identity that the group gets if it has none yet */
+    Stamps(NodeContext<?, ?> node, GroupClock clock, Summary state, long term, long newGroup) {
         this.node = node;
         this.clock = clock;
         this.term = term;
-        group = state.group() != 0 ? state.group() : node.random().nextLong(1, 1L << 53);
+        group = state.group() != 0 ? state.group() : newGroup;
         isBinary = state.isBinary();
     }
 

@@ -331,6 +331,12 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         return true;
     }
 
+    /** Returns the last call that this state has left out. */
+    public Optional<Call> lastRefused() {
+        var refused = ledger.counters.refused;
+        return refused.isEmpty() ? Optional.empty() : Optional.of(refused.last());
+    }
+
     Optional<String> obstacle() {
         return failure.map(halt -> "the state machine has halted at index " + halt.call().logIndex() + ", because "
                 + halt.description());

@@ -1,0 +1,137 @@
+package dev.gyre.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.simulation.SimulationFailure;
+import dev.gyre.replica.wire.Wire;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Mistakes in a machine, none of which may stop its group for good. */
+class MistakeTest {
+    private static final Optional<String> NONE = Optional.empty();
+    private static final ReplicaSpec<Registry.Command, Optional<String>, Registry> SPEC = Registry.SPEC.withRollback(true);
+
+    /** The value that the program of each node rejects. */
+    private final SortedMap<String, String> rejected = new TreeMap<>();
+
+    private void simulate(Consumer<Script> scenario) {
+        Script.run(1, node -> new ReplicaService<>(node, programOf(node.nodeId())), scenario);
+    }
+
+    private ReplicaSpec<Registry.Command, Optional<String>, Registry> programOf(String node) {
+        var value = rejected.getOrDefault(node, "");
+        return ReplicaSpec.of(Registry.class, () -> Registry.rejecting(value)).withRollback(true);
+    }
+
+    @Test
+    void queryThatThrowsFailsOnceAndStopsNothing() {
+        simulate(script -> {
+            var client = script.client(SPEC);
+            script.expect(() -> client.submit(new Registry.Put("a", "1")), NONE);
+            script.expectError(() -> client.query(new Registry.GetAndThrow()), "GetAndThrow", "a mistake in the query");
+            script.then(() -> assertThat(script.sent(Wire.Query.class)).hasSize(1));
+            script.expect(() -> client.query(new Registry.Get("a")), Optional.of("1"));
+        });
+    }
+
+    @Test
+    void commandThatThrowsIsUndoneAndTheOthersOfItsEntryApply() {
+        simulate(script -> {
+            var client = script.client(SPEC);
+            var commands = List.of(new Registry.Put("a", "1"), new Registry.PutAndThrow("a"), new Registry.Put("a", "2"));
+            script.get(() -> Promise.all(commands.stream().map(client::submit).toList()), outcomes -> {
+                assertThat(outcomes.get(0).orThrow()).isEmpty();
+                assertThat(Script.definiteError(outcomes.get(1)).text()).contains("a mistake in the machine");
+                assertThat(outcomes.get(2).orThrow()).contains("1");
+            });
+            script.restartAll();
+            script.expect(() -> client.submit(new Registry.Remove("a")), Optional.of("2"));
+        });
+    }
+
+    @Test
+    void timerThatThrowsIsDropped() {
+        Script.NODES.forEach(node -> rejected.put(node, "bad"));
+        simulate(script -> {
+            var client = script.client(SPEC);
+            script.expect(() -> client.submit(new Registry.PutLater("a", "bad", Duration.ofSeconds(1))), NONE);
+            script.expect(() -> client.submit(new Registry.PutLater("b", "good", Duration.ofSeconds(1))), NONE);
+            script.pause(Duration.ofSeconds(3));
+            script.expect(() -> client.query(new Registry.Get("a")), NONE);
+            script.expect(() -> client.query(new Registry.Get("b")), Optional.of("good"));
+        });
+    }
+
+    @Test
+    void acknowledgedCommandThatALaterProgramRejectsIsRefusedOnlyByAnOperator() {
+        simulate(script -> {
+            var client = script.client(SPEC);
+            var operator = script.operator(Wire.MAIN);
+            script.expect(() -> client.submit(new Registry.Put("a", "bad")), NONE);
+            script.expect(() -> client.submit(new Registry.Put("b", "good")), NONE);
+            script.then(() -> Script.NODES.forEach(node -> rejected.put(node, "bad")));
+            script.restartAll();
+            script.pause(Duration.ofSeconds(10));
+            script.get(() -> operator.problems("n1"), problems -> assertThat(problems)
+                    .anyMatch(problem -> problem.contains("bad is not allowed")));
+
+            script.expectError(() -> operator.refuse("n1", 1), "has not halted at index 1");
+            script.expect(() -> operator.refuseAsAdvised("n1"), true);
+            script.expect(() -> client.query(new Registry.Get("a")), NONE);
+            script.restartAll();
+            script.expect(() -> client.submit(new Registry.Remove("b")), Optional.of("good"));
+            script.expect(() -> operator.problems("n1"), List.of());
+        });
+    }
+
+    @Test
+    void memberThatAloneCannotApplyACommandStops() {
+        rejected.put("n1", "bad");
+        assertThatThrownBy(() -> simulate(script -> {
+                    var client = script.client(SPEC);
+                    script.expect(() -> client.submit(new Registry.Put("a", "bad")), NONE);
+                    script.pause(Duration.ofSeconds(3));
+                }))
+                .isInstanceOf(SimulationFailure.class)
+                .hasMessageContaining("n1 failed")
+                .hasMessageContaining("so the fault is in this node's program");
+    }
+
+    /** Replies with text of the given length, or with null. */
+    static final class Echo implements Machine<Integer, String> {
+        int commands;
+
+        @Override
+        @SuppressWarnings("NullAway") // Returning null is the mistake that is tested.
+        public String apply(Integer length, Context<Integer, String> context) {
+            commands++;
+            return length < 0 ? null : commands + "x".repeat(length);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-1, 2 << 20})
+    void replyThatCannotBeSentIsAnErrorOfItsCommandAlone(int length) {
+        var spec = ReplicaSpec.of(Echo.class, Echo::new);
+        Script.run(spec, script -> {
+            var client = script.client(spec);
+            script.call(() -> client.submit(length), outcome -> assertThat(outcome)
+                    .isInstanceOf(Outcome.Unknown.class)
+                    .asString()
+                    .contains("the command was applied, but its reply cannot be sent"));
+            script.restartAll();
+            script.expect(() -> client.submit(1), "2x");
+        });
+    }
+}

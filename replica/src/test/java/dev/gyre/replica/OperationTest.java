@@ -1,0 +1,147 @@
+package dev.gyre.replica;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.admin.AdminCli;
+import dev.gyre.admin.Cluster;
+import dev.gyre.core.ErrorCode;
+import dev.gyre.net.NetOptions;
+import dev.gyre.raft.replicated.Admin;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Groups, backups and guards on real sockets and files, through the tools that an operator has. */
+@Timeout(120)
+class OperationTest {
+    private static final ReplicaSpec<Bank.Command, Bank.Reply, Bank> BANK = ReplicaSpec.of(Bank.class, Bank::new);
+
+    @TempDir
+    Path folder;
+
+    /** Runs a command of {@code raft-admin}, and returns its exit code and its output. */
+    private static String admin(NetCluster<?, ?, ?> cluster, String... words) {
+        var bytes = new ByteArrayOutputStream();
+        var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        int code = AdminCli.named("raft-admin").run(List.of(words), Map.of("GYRE_AT", cluster.addresses()), out, out);
+        return code + ": " + bytes.toString(StandardCharsets.UTF_8);
+    }
+
+    @Test
+    void furtherGroupIsBackedUpRestoredAndDeletedOnItsOwn() throws IOException {
+        var file = folder.resolve("backup");
+        try (var cluster = NetCluster.start(folder, BANK);
+                var client = ReplicaClient.connect(Cluster.at(cluster.addresses()).withGroup("names"), Registry.SPEC)) {
+            var groups = cluster.ids().stream()
+                    .map(id -> cluster.get(id).addGroup("names", Registry.SPEC))
+                    .toList();
+            var large = "x".repeat(700_000);
+            client.submit(new Registry.Put("a", large)).join();
+            client.submit(new Registry.Put("b", large)).join();
+            assertThat(admin(cluster, "backup", file.toString(), "--group", "names")).startsWith("0");
+            client.submit(new Registry.Remove("a")).join();
+            cluster.get("n0").submit(Bank.deposit("a", 1)).join();
+
+            assertThat(admin(cluster, "restore", file.toString())).startsWith("1").contains("a backup of a Registry");
+            assertThat(admin(cluster, "restore", file.toString(), "--group", "names")).startsWith("0");
+            assertThat(groups).allMatch(group -> group.read(names -> names.values.size()).join() == 2);
+            assertThat(cluster.get("n1").read(bank -> bank.balance("a")).join()).isEqualTo("1");
+            assertThat(admin(cluster, "status", "--group", "other", "--timeout", "200ms"))
+                    .contains("has no group \"other\"");
+
+            var node = cluster.get("n0");
+            assertThatThrownBy(() -> node.deleteGroup("names").join()).hasMessageContaining("close its replica first");
+            groups.getFirst().close();
+            assertThat(node.storedGroups().join()).containsExactly("names");
+            assertThat(node.deleteGroup("names").join()).isTrue();
+            assertThat(node.storedGroups().join()).isEmpty();
+            assertThat(client.query(new Registry.Get("a")).join()).contains(large);
+            assertThat(node.submit(Bank.deposit("a", 1)).join()).isEqualTo(Bank.balanceOf(2));
+        }
+    }
+
+    @Test
+    void clientOfAnEarlierReleaseIsRefusedABackupThatItWouldDamage() {
+        try (var cluster = NetCluster.start(folder, BANK);
+                var client = Cluster.at(cluster.addresses()).connect(Admin.class)) {
+            cluster.get("n0").submit(Bank.deposit("a", 1)).join();
+            var outcome = client.call(new Admin.Backup(0, 0), Duration.ofSeconds(60)).join();
+            assertThat(Script.definiteError(outcome).text()).contains("release 0.3.0 or later");
+        }
+    }
+
+    @Test
+    void haltedGroupNamesTheCommandWithWhichAnOperatorRecoversIt() {
+        try (var cluster = new NetCluster<Registry.Command, Optional<String>, Registry>(folder, 1)) {
+            cluster.start("n0", Registry.SPEC).submit(new Registry.Put("a", "bad")).join();
+            cluster.stop("n0");
+            var replica = cluster.start("n0", ReplicaSpec.of(Registry.class, () -> Registry.rejecting("bad")));
+            var status = NetCluster.await().until(() -> admin(cluster, "status"), text -> text.contains("has halted"));
+            var advice = Pattern.compile("raft-admin (refuse \\d+)").matcher(status);
+            assertThat(advice.find()).as(status).isTrue();
+
+            assertThat(admin(cluster, "refuse", "last")).startsWith("2").contains("INDEX must be");
+            assertThat(admin(cluster, advice.group(1).split(" ", -1))).startsWith("0");
+            assertThat(replica.submit(new Registry.Put("a", "good")).join()).isEmpty();
+        }
+    }
+
+    @Test
+    void clientFindsTheMembersThatItWasNotGiven() {
+        try (var cluster = NetCluster.start(folder, BANK)) {
+            var only = cluster.leader();
+            try (var client = ReplicaClient.connect(cluster.address(only).toString(), Bank.class)) {
+                client.submit(Bank.deposit("a", 1)).join();
+                cluster.stop(only);
+                assertThat(client.submit(Bank.deposit("a", 1)).join()).isEqualTo(Bank.balanceOf(2));
+            }
+        }
+    }
+
+    @Test
+    void authorizerSeesEachCommandOfABatchAsARequestOfThePublicProtocol() {
+        var options = NetOptions.DEFAULT.withAuthorizer((principal, required, request) ->
+                !(request instanceof ReplicaProtocol.Submit submit && submit.command().json().contains("secret")));
+        var cluster = new NetCluster<>(folder, 1);
+        try (var replica = Replica.start(cluster.settings("n0"), options, BANK);
+                var client = ReplicaClient.connect(cluster.addresses(), Bank.class)) {
+            var denied = client.submit(Bank.deposit("secret", 1));
+            var allowed = client.submit(Bank.deposit("public", 1));
+
+            assertThat(NetCluster.errorOf(denied).code()).isEqualTo(ErrorCode.PERMISSION_DENIED);
+            assertThat(allowed.join()).isEqualTo(Bank.balanceOf(1));
+            assertThat(replica.read(bank -> bank.balance("secret")).join()).isZero();
+        }
+    }
+
+    @Test
+    void metersCountSessionsTimersAndWatches() {
+        try (var cluster = new NetCluster<Bank.Command, Bank.Reply, Bank>(folder, 1);
+                var client = ReplicaClient.connect(cluster.addresses(), Bank.class)) {
+            var registry = new SimpleMeterRegistry();
+            cluster.start("n0", BANK).netNode().bindTo(registry);
+            client.submit(new Bank.DepositLater("a", BigDecimal.ONE, Duration.ofHours(1))).join();
+            var unused = client.watch("", 0, published -> {});
+
+            for (var name : List.of("sessions", "timers", "watches")) {
+                NetCluster.await().untilAsserted(() -> assertThat(registry.getMeters())
+                        .filteredOn(meter -> meter.getId().getName().endsWith(name))
+                        .singleElement()
+                        .matches(meter -> meter.measure().iterator().next().getValue() == 1));
+            }
+        }
+    }
+}
