@@ -4,6 +4,7 @@ import dev.gyre.core.host.StdioHost;
 import dev.gyre.core.kv.KvMessage;
 import dev.gyre.examples.raftkv.RaftKvNode;
 import dev.gyre.examples.streamcount.StreamCountNode;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -16,15 +17,20 @@ import java.util.List;
 public enum HostedProgram {
     RAFT_KV,
     KEY_LIST,
-    STREAM_COUNT;
+    STREAM_COUNT,
+KEY_LIST_SERVER,
+KEY_LIST_CLIENT,
+KV_SERVER;
 
-    /** Runs a node until its input ends, and returns its exit code. */
-    public int run(Path data, InputStream in, OutputStream out) {
-        StdioHost<?, ?> host = switch (this) {
-            case RAFT_KV -> new StdioHost<>(KvMessage.class, RaftKvNode::new, List.of("--snapshot-kib", "1"));
-            case KEY_LIST -> KeyListNode.host();
-            case STREAM_COUNT -> new StdioHost<>(StreamCountNode.Msg.class, StreamCountNode::new, List.of());
+    /** Runs a program until its input ends, and returns its exit code. */
+    public int run(Path data, InputStream in, OutputStream out) throws IOException {
+        return switch (this) {
+            case RAFT_KV -> new StdioHost<>(KvMessage.class, RaftKvNode::new, List.of("--snapshot-kib", "1")).dataIn(data).run(in, out);
+            case KEY_LIST -> KeyListNode.host().dataIn(data).run(in, out);
+            case STREAM_COUNT -> new StdioHost<>(StreamCountNode.Msg.class, StreamCountNode::new, List.of()).dataIn(data).run(in, out);
+            case KEY_LIST_SERVER -> NetPrograms.serveKeyList(data, in, out);
+            case KEY_LIST_CLIENT -> NetPrograms.appendKeys(in, out);
+            case KV_SERVER -> NetPrograms.serveKv(data, in, out);
         };
-        return host.dataIn(data).run(in, out);
     }
 }

@@ -108,6 +108,7 @@ final class MakeRelease {
         store(release.resolve(STREAM_COUNT), MakeRelease::streamCount);
         store(release.resolve(KV), MakeRelease::kv);
         store(release.resolve(StoredReplicas.ARCHIVE), StoredReplicas::write);
+        store(release.resolve(StoredGroup.ARCHIVE), StoredGroup::write);
         if (!Files.exists(release.resolve(MakeConnectorRelease.FLINK))) {
             MakeConnectorRelease.write(release);
         }

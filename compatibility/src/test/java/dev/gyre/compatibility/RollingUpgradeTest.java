@@ -12,7 +12,9 @@ import dev.gyre.testsupport.Program;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -43,6 +45,11 @@ class RollingUpgradeTest {
 
         /** Asserts that a node has the keys below {@code count}, and waits for it if it is catching up. */
         void assertHasKeys(String node, int count);
+
+        /** Returns whether a message shows that a group has changed to the formats of the current release. */
+        default boolean showsCurrentFormat(JsonNode message) {
+            return true;
+        }
     }
 
     private record KvClient(StdioCluster cluster) implements Client {
@@ -82,6 +89,12 @@ class RollingUpgradeTest {
         @Override
         public boolean write(String node, int key) {
             return isOfType(cluster.call(node, append(key)), "applied");
+        }
+
+        /** Entries travel as Base64, and the first byte of a binary one is 2. */
+        @Override
+        public boolean showsCurrentFormat(JsonNode message) {
+            return message.at("/body/entries").valueStream().map(entry -> Base64.getDecoder().decode(entry.path("value").asText())).anyMatch(bytes -> bytes.length > 0 && bytes[0] == 2);
         }
 
         @Override
@@ -145,6 +158,17 @@ class RollingUpgradeTest {
             writer.writeDuring(() -> cluster.upgradeAndConnect("n2"));
             writer.write(NODES.size());
             client.assertHasKeys("n2", writer.acknowledged());
+
+            var isCurrent = new AtomicBoolean();
+            cluster.dropIf(message -> {
+                isCurrent.compareAndSet(false, client.showsCurrentFormat(message));
+                return false;
+            });
+            while (!isCurrent.get()) {
+                writer.write(1);
+            }
+            cluster.disconnect("n0");
+            catchUpFromSnapshot("n0", cluster, client, writer);
             cluster.monitor().assertNoErrorIsLogged();
         }
     }

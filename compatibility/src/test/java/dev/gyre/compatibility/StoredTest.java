@@ -267,6 +267,11 @@ class StoredTest {
         }
     }
 
+    @Stored(StoredGroup.ARCHIVE)
+    void furtherGroupKeepsItsSessionsAndRestoresItsBackup(Path archive) throws Exception {
+        StoredGroup.verify(Archive.unpack(archive, folder));
+    }
+
     @Stored(StoredReplicas.ARCHIVE)
     void replicasKeepTheirStateSessionsTimersAndEvents(Path archive) throws Exception {
         StoredReplicas.verify(Archive.unpack(archive, folder));

@@ -37,6 +37,8 @@ class LayersTest {
     private static final Set<String> FACADES = Set.of(
             "dev.gyre.raft.RaftService",
             "dev.gyre.raft.RaftGroups",
+            "dev.gyre.raft.replicated.ReplicatedNode",
+            "dev.gyre.raft.replicated.GroupAdmin",
             "dev.gyre.replica.Replica",
             "dev.gyre.replica.ReplicaClient",
             "dev.gyre.replica.ReplicaService",
@@ -136,6 +138,10 @@ class LayersTest {
     void packagesOfRaftAreLayered() {
         assertLayers(
                 "dev.gyre.raft",
+                "replicated.facade",
+                "adapter",
+                "engine",
+                "admin",
                 "replicated",
                 "facade",
                 "node",
@@ -205,7 +211,7 @@ class LayersTest {
 
     @Test
     void packagesOfReplicaAreLayered() {
-        assertLayers("dev.gyre.replica", "facade", "thread", "client", "node", "state", "");
+        assertLayers("dev.gyre.replica", "facade", "thread", "client", "node", "state", "wire", "");
     }
 
     @Test

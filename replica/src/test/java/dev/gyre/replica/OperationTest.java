@@ -138,7 +138,7 @@ class OperationTest {
 
             for (var name : List.of("sessions", "timers", "watches")) {
                 NetCluster.await().untilAsserted(() -> assertThat(registry.getMeters())
-                        .filteredOn(meter -> meter.getId().getName().endsWith(name))
+                        .filteredOn(meter -> meter.getId().getName().matches(".*replica." + name))
                         .singleElement()
                         .matches(meter -> meter.measure().iterator().next().getValue() == 1));
             }

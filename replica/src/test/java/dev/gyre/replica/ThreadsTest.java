@@ -81,19 +81,20 @@ class ThreadsTest {
     @Slow
     void leaderWhoseMachineIsStuckHandsOverAndReportsIt() {
         var release = new CompletableFuture<Boolean>();
-        try (var cluster = NetCluster.start(folder, BANK)) {
+        var spec = ReplicaSpec.of(DiskOffice.class, () -> new DiskOffice(new DiskOffice.Disk()));
+        try (var cluster = NetCluster.start(folder, spec)) {
             var stuck = cluster.get(cluster.leader());
             var other = cluster.get(cluster.follower());
             var entered = new CompletableFuture<Boolean>();
-            var unused = stuck.read(bank -> entered.complete(true) && release.join());
+            var unused = stuck.read(office -> entered.complete(true) && release.join());
             try {
                 entered.join();
-                assertThat(other.submit(Bank.deposit("a", 1), Duration.ofSeconds(90)).join()).isEqualTo(Bank.balanceOf(1));
+                assertThat(other.submit(new Office.Count(7), Duration.ofSeconds(90)).join()).isEqualTo(new Office.Counted(7, 1));
                 NetCluster.await().until(() -> stuck.problems().join().toString().contains("state machine"));
             } finally {
                 release.complete(true);
             }
-            assertThat(stuck.read(bank -> bank.balance("a")).join()).isEqualTo("1");
+            assertThat(stuck.read(office -> office.count).join()).isEqualTo(1);
             NetCluster.await().until(() -> stuck.problems().join().isEmpty());
         }
     }
