@@ -54,6 +54,9 @@ class BusyGroupsTest {
     }
 
     private static long appends(Object payload) {
+        if (payload instanceof RaftWire.RaftBeats all && all.messages() != null) {
+            return all.messages().stream().mapToLong(BusyGroupsTest::appends).sum();
+        }
         return payload instanceof RaftWire.RaftAppend ? 1 : 0;
     }
 
@@ -67,7 +70,7 @@ class BusyGroupsTest {
 
     @Test
     void manyBusyGroupsSendABatchPerRoundTrip() {
-        assertThat(sentWith(60, 1, BusyGroupsTest::appends)).isLessThan(ENTRIES / 4.0);
+        assertThat(sentWith(60, 1, BusyGroupsTest::appends)).isStrictlyBetween(1.0, ENTRIES / 4.0);
     }
 
     @Slow

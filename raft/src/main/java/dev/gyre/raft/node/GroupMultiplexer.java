@@ -7,6 +7,7 @@ import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.SimulationHooks;
 import dev.gyre.raft.RaftEvent;
@@ -16,6 +17,7 @@ import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.group.Group;
 import dev.gyre.raft.shared.EventLoop;
 import dev.gyre.raft.shared.GroupCensus;
+import dev.gyre.raft.shared.MessageSizeLimit;
 import dev.gyre.raft.shared.SharedResources;
 import dev.gyre.raft.wire.RaftWire;
 import dev.gyre.raft.wire.RaftWire.Beat;
@@ -323,6 +325,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
                 }
             } else {
                 groups.values().forEach(Group::handOverLeadership); // the input has ended
+                shared.outbox().sendBundledMessages(); // no end of the turn follows
             }
         } catch (Exception e) {
             throw shared.loop().fatalIfUnexpected(e);
@@ -335,18 +338,22 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             shared.liveness().heard(src);
         }
         return switch (wire) {
-            case RaftWire.RaftTimeoutNow refused
-            when isDraining() -> node.peers().isMember(src);
-            case RaftWire.OfGroup message -> route(src, message);
+            case RaftWire.OfGroup message -> {
+                if (message instanceof RaftHeartbeat || message instanceof RaftHeartbeatAck) {
+                    shared.outbox().announced(src, false); // the peer has few groups
+                }
+                yield route(src, message);
+            }
             case RaftWire.OfEntrance message -> {
                 var target = routes.get(message.group());
                 yield target == null ? node.peers().isMember(src) : target.receive(src, message);
             }
-            case RaftBeats(var beats, var incarnation, var slow, var draining) -> {
+            case RaftBeats(var beats, var incarnation, var slow, var draining, var messages) -> {
                 boolean isMember = node.peers().isMember(src);
                 if (isMember) {
                     shared.liveness().announced(src, incarnation == null ? 0 : incarnation, slow != null);
                     shared.liveness().announcedDraining(src, draining != null);
+                    shared.outbox().announced(src, messages != null);
                     if (draining == null) {
                         balancer.heard(src);
                     } else {
@@ -354,10 +361,26 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
                     }
                 }
                 // Each group checks the sender itself, as it may be a leader that the group does not know yet.
+                if (messages != null) {
+                    routeAll(src, messages);
+                }
                 beats.forEach(beat -> routeBeat(src, beat));
                 yield isMember;
             }
         };
+    }
+
+    /** Routes bundled messages. The error of a malformed one is thrown later, so that the others are still handled. */
+    private void routeAll(String src, List<RaftWire.OfGroup> messages) {
+        for (var message : messages) {
+            try {
+                route(src, message);
+            } catch (RpcError malformed) {
+                shared.loop().signal(() -> {
+                    throw malformed;
+                });
+            }
+        }
     }
 
     private void routeBeat(String src, Beat beat) {
@@ -377,6 +400,9 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     }
 
     private boolean route(String src, RaftWire.OfGroup message) {
+        if (message instanceof RaftWire.RaftTimeoutNow && isDraining()) {
+            return node.peers().isMember(src);
+        }
         var target = routes.get(message.group());
         if (target != null) {
             return target.receive(src, message);
@@ -395,6 +421,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     }
 
     private void flush() {
+        shared.outbox().sendBundledMessages(); // the followers write in parallel with this node (thesis §10.2.1)
         logs.flush();
         shared.memoryBudget().relieve(node::nowNanos);
         shared.outbox().flush();

@@ -3,6 +3,7 @@ package dev.gyre.raft.shared;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.wire.RaftWire.Beat;
+import dev.gyre.raft.wire.RaftWire.OfGroup;
 import dev.gyre.raft.wire.RaftWire.RaftBeats;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -133,16 +134,24 @@ public final class PeerLiveness {
 
     /** Sends this node's announcements to {@code node}, without any heartbeats. */
     public void sendPulse(String node) {
-        sender.send(node, envelope(List.of()));
+        sender.send(node, envelope(List.of(), List.of()));
     }
 
-    /** Wraps heartbeats in a message with this node's announcements. */
-    RaftBeats envelope(List<Beat> beats) {
+    /**
+     * Wraps heartbeats and other messages in one that has this node's announcements.
+     *
+     * @param messages must be empty unless this node has many groups
+     */
+    RaftBeats envelope(List<Beat> beats, List<OfGroup> messages) {
         if (incarnation == 0 && census.hasManyGroups()) {
             incarnation = loop.random().nextLong(1, INCARNATION_BOUND);
         }
         return new RaftBeats(
-                beats, incarnation == 0 ? null : incarnation, isSlow() ? true : null, isDraining ? true : null);
+                beats,
+                incarnation == 0 ? null : incarnation,
+                isSlow() ? true : null,
+                isDraining ? true : null,
+                census.hasManyGroups() ? messages : null);
     }
 
     /** Records that a message has just arrived from {@code node}. */

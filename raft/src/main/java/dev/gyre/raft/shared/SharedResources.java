@@ -39,7 +39,7 @@ public record SharedResources(
                 node.monitoring(),
                 census,
                 liveness,
-                new Outbox(loop, census, liveness, network::send),
+                new Outbox(loop, census, liveness, network::send, new MessageSizeLimit(node.maxMessageBytes())),
                 new DelayedTasks(loop),
                 new LogMemoryBudget(node.memoryBytes()),
                 new FirstElectionScheduler(census),

@@ -2,6 +2,7 @@ package dev.gyre.raft.wire;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.storage.EntryCodec;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,11 +33,11 @@ public final class Forwarded {
         return new Forwarded(List.copyOf(proposals), codec);
     }
 
-    /** Returns the encoded size of the proposals, or 0 if they came from another process. */
+    /** Returns the size of the proposals as entries count against limits, or 0 if they came from another process. */
     public long sizeBytes() {
         long sum = 0;
         for (var one : proposals) {
-            sum += one instanceof Proposal<?> proposal ? proposal.bytes().length : 0;
+            sum += one instanceof Proposal<?> proposal ? Entry.OVERHEAD_BYTES + proposal.bytes().length : 0;
         }
         return sum;
     }

@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Raft protocol between nodes. Most messages correspond to a {@link dev.gyre.raft.core.Message}, with the name of
  * the group added, and without the sender and receiver, which the host supplies. The others forward proposals, admit
- * new nodes and combine heartbeats.
+ * new nodes and combine the messages of many groups.
  *
  * <p>Nullable components are absent in messages from releases that do not know them. A component called {@code life}
- * identifies an incarnation of a node. A message with a new component must not fit its {@link CompactForms compact form}.
+ * identifies an incarnation of a node. A new component must not change the bytes that released nodes read of a
+ * {@linkplain CompactForms compact form}.
  */
 @Requires(Role.PEER)
 public sealed interface RaftWire {
@@ -263,22 +264,27 @@ public sealed interface RaftWire {
     record RaftAdmit(String group, long life, long term) implements OfEntrance {}
 
     /**
-     * The heartbeats and heartbeat replies of many groups between the same two nodes.
+     * The heartbeats, heartbeat replies and other frequent messages of many groups between the same two nodes.
      *
      * @param beats the heartbeats and replies; empty if the message only shows that the sender is alive
      * @param life the incarnation of a sender that has many groups, by which its peers detect a restart
      * @param slow present if the sender's leaders send heartbeats less often than their settings specify
      * @param draining present if the sender is being drained, and accepts no leadership
+     * @param messages the other messages, which are handled in this order and before the beats. A sender that has many
+     *     groups always includes this list, and thereby announces that it reads it. Releases that do not know it ignore
+     *     it, so it is empty unless the receiver has made that announcement
      */
     @CompactForm.Of(CompactForms.Beats.class)
     record RaftBeats(
             List<Beat> beats,
             @Nullable Long life,
             @Nullable Boolean slow,
-            @Nullable Boolean draining) implements RaftWire {
-        /** Creates the message of a node that is not being drained. */
+            @Nullable Boolean draining,
+            @Nullable List<OfGroup> messages)
+            implements RaftWire {
+        /** Creates the message of a node that has few groups and is not being drained. */
         public RaftBeats(List<Beat> beats, @Nullable Long life, @Nullable Boolean slow) {
-            this(beats, life, slow, null);
+            this(beats, life, slow, null, null);
         }
     }
 

@@ -78,6 +78,6 @@ class PeerLivenessTest {
         liveness.announced("n1", 7, false);
 
         assertThat(liveness.leaderPauseNanos(TIMING)).isEqualTo(3 * TIMING.heartbeatIntervalNanos());
-        assertThat(liveness.envelope(List.of()).slow()).isTrue();
+        assertThat(liveness.envelope(List.of(), List.of()).slow()).isTrue();
     }
 }

@@ -173,6 +173,19 @@ class RaftWireTest {
     }
 
     @Test
+    void bundledMessagesTravelAsLines() {
+        var wire = new WireMessages<>("g", JSON);
+        var messages = messages(JSON, PUT);
+        var bundled = messages.stream().map(message -> wire.toWire(message, 7L, null)).toList();
+        var announcement = new RaftBeats(List.of(), null, null, null, List.of());
+
+        var received = (RaftBeats) overTheWire(new RaftBeats(List.of(), null, null, null, bundled));
+
+        assertThat(received.messages()).map(message -> wire.toCore("n0", "n1", message)).isEqualTo(messages);
+        assertThat(overTheWire(announcement)).isEqualTo(announcement);
+    }
+
+    @Test
     void beatsAndRefusalsTravelAsLines() {
         var beats = new RaftBeats(
                 List.of(new Beat("g", 3, 7L, 1, -5L, null), new Beat("h", 4, null, 2, null, null)), null, null);

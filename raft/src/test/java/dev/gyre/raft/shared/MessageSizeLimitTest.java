@@ -1,4 +1,4 @@
-package dev.gyre.raft.node;
+package dev.gyre.raft.shared;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

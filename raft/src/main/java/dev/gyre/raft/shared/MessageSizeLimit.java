@@ -1,4 +1,4 @@
-package dev.gyre.raft.node;
+package dev.gyre.raft.shared;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.raft.RaftOptions;
@@ -12,15 +12,20 @@ import dev.gyre.raft.core.RaftSettings;
  *
  * @param bytes the size of the largest message; see {@link NodeContext#maxMessageBytes}
  */
-record MessageSizeLimit(int bytes) {
+public record MessageSizeLimit(int bytes) {
     /** Room for everything but the entries: names, indices and the type of the message. */
     private static final int ENVELOPE_BYTES = 4 << 10;
 
     /** A tiny entry is sent with its term, ticket and origin, which can take this many times its counted size. */
     private static final int SMALL_ENTRY_FACTOR = 4;
 
+    /** Returns the total counted size of the entries that always fit into a message. */
+    int batchBytes() {
+        return (bytes - ENVELOPE_BYTES) / SMALL_ENTRY_FACTOR;
+    }
+
     /** Returns the options with their size limits lowered, where necessary, to fit into a message. */
-    <E> RaftOptions<E> fit(RaftOptions<E> options) {
+    public <E> RaftOptions<E> fit(RaftOptions<E> options) {
         int room = bytes - ENVELOPE_BYTES;
         int asText = room / 4 * 3; // Base64
         var settings = options.settings();
@@ -28,7 +33,7 @@ record MessageSizeLimit(int bytes) {
         var compaction = settings.compaction();
         var fitting = new Limits(
                 Math.min(limits.maxEntryBytes(), options.codec().isJson() ? room : asText),
-                Math.min(limits.maxBatchBytes(), room / SMALL_ENTRY_FACTOR),
+                Math.min(limits.maxBatchBytes(), batchBytes()),
                 limits.maxInFlightMessages(),
                 limits.maxInFlightBytes(),
                 limits.maxUncommittedBytes(),
