@@ -111,8 +111,8 @@ final class Log<E> {
     }
 
     /** Enables {@link #packUpTo}. */
-    void packWith(ValuePacker<E> packer) {
-        packed = new PackedValues<>(packer);
+    void packWith(ValuePacker<E> packer, BlockPool pool) {
+        packed = new PackedValues<>(packer, pool);
     }
 
     /** Packs the entries up to {@code index}, which must be committed, if there is a packer. */
@@ -135,13 +135,6 @@ final class Log<E> {
             ring[slot(entry.index())] = block;
             positions[slot(entry.index())] = block.nextPosition();
             values.add(block, entry);
-        }
-    }
-
-    /** See {@link PackedValues#discardSpares}. */
-    void discardSpares() {
-        if (packed != null) {
-            packed.discardSpares();
         }
     }
 

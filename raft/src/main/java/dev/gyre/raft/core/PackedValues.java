@@ -16,8 +16,8 @@ final class PackedValues<E> {
     /** Blocks start at this size and double, so that a small log takes little memory. */
     private static final int MIN_BLOCK_BYTES = 1 << 10;
 
-    /** Small enough to fill the regions of a collector well. */
-    private static final int MAX_BLOCK_BYTES = 64 << 10;
+    /** Blocks of this size come from the pool, and return to it. */
+    private static final int MAX_BLOCK_BYTES = BlockPool.BLOCK_BYTES;
 
     /** A larger value would waste much of a block, and its objects are few for its size. */
     private static final int MAX_VALUE_BYTES = MAX_BLOCK_BYTES / 8;
@@ -44,15 +44,12 @@ final class PackedValues<E> {
     }
 
     private final ValuePacker<E> packer;
+    private final BlockPool pool;
     private final ArrayDeque<Block> blocks = new ArrayDeque<>();
 
-    /** Arrays of the largest size from dropped blocks. There are never more than the log once had in use. */
-    private final ArrayDeque<byte[]> spares = new ArrayDeque<>();
-
-    private boolean keepsSpares = true;
-
-    PackedValues(ValuePacker<E> packer) {
+    PackedValues(ValuePacker<E> packer, BlockPool pool) {
         this.packer = packer;
+        this.pool = pool;
     }
 
     /** Returns the block to {@link #add} an entry to, or null if the entry is too large to be packed. */
@@ -66,7 +63,7 @@ final class PackedValues<E> {
             return last;
         }
         int doubled = last == null ? MIN_BLOCK_BYTES : 2 * last.bytes.position();
-        var array = spares.isEmpty() ? new byte[Math.clamp(doubled, needed, MAX_BLOCK_BYTES)] : spares.removeLast();
+        var array = doubled < MAX_BLOCK_BYTES ? new byte[Math.max(doubled, needed)] : pool.take();
         blocks.add(new Block(array, entry.term()));
         return blocks.getLast();
     }
@@ -89,15 +86,9 @@ final class PackedValues<E> {
     void dropUpTo(long index) {
         while (!blocks.isEmpty() && blocks.getFirst().lastIndex <= index) {
             var array = blocks.removeFirst().bytes.array();
-            if (keepsSpares && array.length == MAX_BLOCK_BYTES) {
-                spares.add(array);
+            if (array.length == MAX_BLOCK_BYTES) {
+                pool.release(array);
             }
         }
-    }
-
-    /** Leaves unused arrays to the collector from now on, because the node is short of memory. */
-    void discardSpares() {
-        keepsSpares = false;
-        spares.clear();
     }
 }

@@ -206,8 +206,8 @@ public final class RaftCore<E> {
     }
 
     /** Makes the log keep the entries that have been output for applying as bytes, which is cheaper for the collector. */
-    public void packWith(ValuePacker<E> packer) {
-        node.replica().log().packWith(packer);
+    public void packWith(ValuePacker<E> packer, BlockPool pool) {
+        node.replica().log().packWith(packer, pool);
     }
 
     /** Returns an upper estimate of the heap that the log occupies, counting each entry both decoded and encoded. */

@@ -328,7 +328,6 @@ final class ReplicaLogState<E> {
 
     void retainAtMost(long bytes) {
         retainedBytes = Math.min(retainedBytes, bytes);
-        log.discardSpares();
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.gyre.raft.shared;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.raft.core.BlockPool;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -30,6 +31,9 @@ public final class LogMemoryBudget {
      */
     private static final int RETAINED_DIVISOR = 8;
 
+    /** Unused blocks may take as much as the packed entries do at the compaction threshold, which counts them twice. */
+    private static final int SPARE_BLOCKS_DIVISOR = 2 * COMPACTION_DIVISOR;
+
     /** A scan of all groups selects this part of them as candidates. */
     private static final int CANDIDATES_DIVISOR = 16;
 
@@ -42,6 +46,7 @@ public final class LogMemoryBudget {
     private final long compactionBytes;
     private final long maxBytes;
     private long bytes;
+    private final BlockPool blocks;
     private final LinkedHashSet<Share> shares = new LinkedHashSet<>();
 
     /** The groups to ask next. Selecting them takes a scan of all groups, so several are selected together. */
@@ -91,6 +96,7 @@ public final class LogMemoryBudget {
             update(0);
             shares.remove(this);
             candidates.remove(this);
+            blocks.clear();
         }
 
         private long growth() {
@@ -119,11 +125,17 @@ public final class LogMemoryBudget {
     public LogMemoryBudget(long memoryBytes) {
         this.compactionBytes = memoryBytes / COMPACTION_DIVISOR;
         this.maxBytes = memoryBytes / FULL_DIVISOR;
+        this.blocks = new BlockPool(memoryBytes / SPARE_BLOCKS_DIVISOR);
     }
 
     /** Returns the memory that all logs use. */
     public long bytes() {
         return bytes;
+    }
+
+    /** Returns the pool of arrays in which all logs keep their applied entries. */
+    public BlockPool blocks() {
+        return blocks;
     }
 
     /** Returns the size at which the budget is full. */

@@ -64,7 +64,7 @@ class LogTest {
         var random = new SplittableRandom(5);
         var log = new Log<String>(Position.START);
         var packer = new TextPacker();
-        log.packWith(packer);
+        log.packWith(packer, new BlockPool(Long.MAX_VALUE));
         List<Entry<String>> model = new ArrayList<>();
         long term = 1;
         for (int step = 0; step < 3_000; step++) {
@@ -94,6 +94,29 @@ class LogTest {
             }
         }
         assertThat(packer.arrays.size() * (64L << 10)).isLessThan(packer.writtenBytes);
+    }
+
+    /** Packs a megabyte into a new log, drops it, and returns the arrays of the largest size that it has used. */
+    private static List<byte[]> arraysOfALogWith(BlockPool pool) {
+        var log = new Log<String>(Position.START);
+        var packer = new TextPacker();
+        log.packWith(packer, pool);
+        for (int index = 1; index <= 1_000; index++) {
+            log.append(new Entry.Data<>(index, 1, "x".repeat(1_000), 1_000));
+        }
+        log.packUpTo(log.lastIndex());
+        log.dropUpTo(log.lastIndex());
+        return packer.arrays.stream()
+                .filter(array -> array.length == BlockPool.BLOCK_BYTES)
+                .toList();
+    }
+
+    @Test
+    void logsReuseEachOthersArraysUpToTheLimitOfTheirPool() {
+        var pool = new BlockPool(5L * BlockPool.BLOCK_BYTES);
+        var first = arraysOfALogWith(pool);
+
+        assertThat(arraysOfALogWith(pool).stream().filter(first::contains).count()).isEqualTo(5);
     }
 
     private static final class TextPacker implements ValuePacker<String> {
