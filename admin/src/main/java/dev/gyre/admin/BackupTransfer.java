@@ -108,7 +108,8 @@ final class BackupTransfer {
             try {
                 return requests.call(request, limit);
             } catch (RpcError e) {
-                if (!e.code().equals(ErrorCode.NOT_SUPPORTED) || !requests.group().isEmpty()) {
+                if (!e.code().equals(ErrorCode.NOT_SUPPORTED)
+                        || !requests.group().isEmpty()) {
                     throw e;
                 }
                 isEarlierRelease = true;

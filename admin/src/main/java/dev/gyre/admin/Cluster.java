@@ -139,6 +139,9 @@ public final class Cluster {
      * @param messages the sealed interface of the protocol's requests and replies
      */
     public <M> NetClient<M> connect(Class<M> messages) {
-        return NetClient.to(addresses(), messages, NetClientOptions.DEFAULT.withCredentials(credentials).withDiscovery(!isPinned));
+        return NetClient.to(
+                addresses(),
+                messages,
+                NetClientOptions.DEFAULT.withCredentials(credentials).withDiscovery(!isPinned));
     }
 }

@@ -39,7 +39,8 @@ final class Requests implements AutoCloseable {
         var request = new Admin.Status();
         var timeout = cluster.timeout();
         return (Admin.StatusOk) withoutEffect(() -> cluster.group().isPresent()
-                ? unwrap(anyGroup.ask(new GroupRequest.ForGroup(group(), request), timeout).join())
+                ? unwrap(anyGroup.ask(new GroupRequest.ForGroup(group(), request), timeout)
+                        .join())
                 : orFallback(mainGroup.ask(request, timeout).join(), request, timeout));
     }
 
@@ -54,7 +55,8 @@ final class Requests implements AutoCloseable {
 
     Admin call(Admin request, Duration timeout) {
         return cluster.group().isPresent()
-                ? unwrap(anyGroup.call(new GroupRequest.ForGroup(group(), request), timeout).join())
+                ? unwrap(anyGroup.call(new GroupRequest.ForGroup(group(), request), timeout)
+                        .join())
                 : orFallback(mainGroup.call(request, timeout).join(), request, timeout);
     }
 

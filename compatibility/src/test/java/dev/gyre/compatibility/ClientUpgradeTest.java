@@ -69,7 +69,8 @@ class ClientUpgradeTest {
                         isServerNew ? current : released, HostedProgram.KEY_LIST_SERVER, folder.resolve("data"))) {
             var address = new ByteArrayInputStream(server.address().getBytes(StandardCharsets.UTF_8));
             var out = new ByteArrayOutputStream();
-            var exitCode = (isServerNew ? released : current).start(HostedProgram.KEY_LIST_CLIENT, folder, address, out);
+            var exitCode =
+                    (isServerNew ? released : current).start(HostedProgram.KEY_LIST_CLIENT, folder, address, out);
 
             assertThat(exitCode).succeedsWithin(TIMEOUT).isEqualTo(0);
             assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("300 keys, 300 distinct, 300 events");
@@ -82,11 +83,14 @@ class ClientUpgradeTest {
         try (var released = released();
                 var current = Version.load("current", Artifact.allCurrent().values(), folder)) {
             for (var version : List.of(released, current)) {
-                try (var server = Server.start(version, HostedProgram.KV_SERVER, Files.createTempDirectory(folder, "data"));
+                try (var server = Server.start(
+                                version, HostedProgram.KV_SERVER, Files.createTempDirectory(folder, "data"));
                         var admin = AdminClient.of(Cluster.at(server.address()).withTimeout(TIMEOUT));
                         var client = Cluster.at(server.address()).connect(KvMsg.class)) {
                     if (!Files.exists(file)) {
-                        client.call(new KvMsg.Put("key", "stored"), TIMEOUT).join().orThrow();
+                        client.call(new KvMsg.Put("key", "stored"), TIMEOUT)
+                                .join()
+                                .orThrow();
                         admin.backup(file, AdminClient.Progress.NONE);
                     }
                     client.call(new KvMsg.Put("key", "changed"), TIMEOUT).join().orThrow();

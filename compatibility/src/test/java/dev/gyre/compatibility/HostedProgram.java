@@ -18,16 +18,22 @@ public enum HostedProgram {
     RAFT_KV,
     KEY_LIST,
     STREAM_COUNT,
-KEY_LIST_SERVER,
-KEY_LIST_CLIENT,
-KV_SERVER;
+    KEY_LIST_SERVER,
+    KEY_LIST_CLIENT,
+    KV_SERVER;
 
     /** Runs a program until its input ends, and returns its exit code. */
     public int run(Path data, InputStream in, OutputStream out) throws IOException {
         return switch (this) {
-            case RAFT_KV -> new StdioHost<>(KvMessage.class, RaftKvNode::new, List.of("--snapshot-kib", "1")).dataIn(data).run(in, out);
+            case RAFT_KV ->
+                new StdioHost<>(KvMessage.class, RaftKvNode::new, List.of("--snapshot-kib", "1"))
+                        .dataIn(data)
+                        .run(in, out);
             case KEY_LIST -> KeyListNode.host().dataIn(data).run(in, out);
-            case STREAM_COUNT -> new StdioHost<>(StreamCountNode.Msg.class, StreamCountNode::new, List.of()).dataIn(data).run(in, out);
+            case STREAM_COUNT ->
+                new StdioHost<>(StreamCountNode.Msg.class, StreamCountNode::new, List.of())
+                        .dataIn(data)
+                        .run(in, out);
             case KEY_LIST_SERVER -> NetPrograms.serveKeyList(data, in, out);
             case KEY_LIST_CLIENT -> NetPrograms.appendKeys(in, out);
             case KV_SERVER -> NetPrograms.serveKv(data, in, out);

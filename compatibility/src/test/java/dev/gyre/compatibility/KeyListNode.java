@@ -33,7 +33,7 @@ final class KeyListNode {
         public Keys apply(Command command, Context<Command, Keys> context) {
             if (command instanceof Append(int key)) {
                 keys.add(key);
-context.publish("keys", new Keys(List.of(key)));
+                context.publish("keys", new Keys(List.of(key)));
                 return new Keys(List.of(keys.size() - 1));
             }
             return new Keys(List.copyOf(keys));

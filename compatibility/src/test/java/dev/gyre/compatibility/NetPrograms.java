@@ -64,7 +64,8 @@ final class NetPrograms {
             events.acquireUninterruptibly(KEYS);
             watch.close();
             var keys = client.query(new KeyListNode.Read()).join().keys();
-            var counts = keys.size() + " keys, " + Set.copyOf(keys).size() + " distinct, " + (KEYS + events.availablePermits()) + " events";
+            var counts = keys.size() + " keys, " + Set.copyOf(keys).size() + " distinct, "
+                    + (KEYS + events.availablePermits()) + " events";
             out.write(counts.getBytes(StandardCharsets.UTF_8));
             return 0;
         }

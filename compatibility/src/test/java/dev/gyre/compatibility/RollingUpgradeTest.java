@@ -94,7 +94,10 @@ class RollingUpgradeTest {
         /** Entries travel as Base64, and the first byte of a binary one is 2. */
         @Override
         public boolean showsCurrentFormat(JsonNode message) {
-            return message.at("/body/entries").valueStream().map(entry -> Base64.getDecoder().decode(entry.path("value").asText())).anyMatch(bytes -> bytes.length > 0 && bytes[0] == 2);
+            return message.at("/body/entries")
+                    .valueStream()
+                    .map(entry -> Base64.getDecoder().decode(entry.path("value").asText()))
+                    .anyMatch(bytes -> bytes.length > 0 && bytes[0] == 2);
         }
 
         @Override

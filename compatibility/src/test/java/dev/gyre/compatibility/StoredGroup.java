@@ -33,7 +33,9 @@ final class StoredGroup {
 
     private static Replica<?, ?, ?> start(Path folder) {
         return Replica.start(
-                NetSettings.of("n0").dataIn(folder.resolve("data")), KeyListNode.KeyList.class, KeyListNode.KeyList::new);
+                NetSettings.of("n0").dataIn(folder.resolve("data")),
+                KeyListNode.KeyList.class,
+                KeyListNode.KeyList::new);
     }
 
     private static Cluster clusterOf(Replica<?, ?, ?> node) {
@@ -48,7 +50,8 @@ final class StoredGroup {
     private static String incrementOnce(NetClient<Wire> client, long session) {
         var command = "{\"type\":\"increment\",\"key\":\"count\"}".getBytes(StandardCharsets.UTF_8);
         var request = new Wire.Submit(GROUP, session, 1, 0, true, List.of(new Command.Sent(command)));
-        var applied = (Answer.Applied) ((Wire.Answers) ask(client, request)).answers().getFirst();
+        var applied =
+                (Answer.Applied) ((Wire.Answers) ask(client, request)).answers().getFirst();
         return new String(applied.reply(), StandardCharsets.UTF_8);
     }
 
@@ -75,10 +78,13 @@ final class StoredGroup {
                 var store = node.addGroup(GROUP, SqliteStore.SPEC);
                 var admin = AdminClient.of(clusterOf(node));
                 var client = clusterOf(node).connect(Wire.class)) {
-            assertThat(store.submit(new SqliteStore.Increment("count")).join().text()).contains("3");
-            assertThat(incrementOnce(client, Long.parseLong(Files.readString(folder.resolve("session"))))).contains("1");
+            assertThat(store.submit(new SqliteStore.Increment("count")).join().text())
+                    .contains("3");
+            assertThat(incrementOnce(client, Long.parseLong(Files.readString(folder.resolve("session")))))
+                    .contains("1");
             admin.restore(folder.resolve("backup"), AdminClient.Progress.NONE);
-            assertThat(store.submit(new SqliteStore.Increment("count")).join().text()).contains("1");
+            assertThat(store.submit(new SqliteStore.Increment("count")).join().text())
+                    .contains("1");
         }
     }
 }

@@ -11,4 +11,7 @@ import com.fasterxml.jackson.annotation.Nulls;
  * @param event the event
  * @param <R> the type of the event
  */
-public record Published<R>(long index, String topic, @JsonSetter(nulls = Nulls.SET) R event) {}
+public record Published<R>(
+        long index,
+        String topic,
+        @JsonSetter(nulls = Nulls.SET) R event) {}

@@ -215,7 +215,8 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
             var cause = Objects.requireNonNullElse(e.getCause(), e);
             throw cause instanceof IllegalArgumentException
                     ? new IllegalArgumentException(cause.getMessage(), cause)
-                    : new IllegalStateException("the group \"" + name + "\" cannot start: " + cause.getMessage(), cause);
+                    : new IllegalStateException(
+                            "the group \"" + name + "\" cannot start: " + cause.getMessage(), cause);
         }
     }
 
@@ -256,8 +257,10 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      *
      * @since 0.3.0
      */
-    public <T extends @Nullable Object> CompletableFuture<Indexed<T>> readIndexed(Function<? super S, ? extends T> reader) {
-        return bridge.call(() -> this.<T>readUntil(service.node().nowNanos() + ClientCore.DEFAULT_TIMEOUT.toNanos(), reader))
+    public <T extends @Nullable Object> CompletableFuture<Indexed<T>> readIndexed(
+            Function<? super S, ? extends T> reader) {
+        return bridge.call(() ->
+                        this.<T>readUntil(service.node().nowNanos() + ClientCore.DEFAULT_TIMEOUT.toNanos(), reader))
                 .thenApply(Attempt::get);
     }
 
@@ -265,10 +268,14 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
             long deadlineNanos, Function<? super S, ? extends T> reader) {
         var result = new Promise<Attempt<Indexed<T>>>();
         service.member().<T>read(reader).whenDone(outcome -> {
-            if (outcome instanceof Outcome.Failed && service.node().nowNanos() - deadlineNanos < 0 && !bridge.isEnded()) {
+            if (outcome instanceof Outcome.Failed
+                    && service.node().nowNanos() - deadlineNanos < 0
+                    && !bridge.isEnded()) {
                 service.node()
                         .timers()
-                        .after(READ_RETRY_DELAY, () -> this.<T>readUntil(deadlineNanos, reader).whenDone(result::complete));
+                        .after(
+                                READ_RETRY_DELAY,
+                                () -> this.<T>readUntil(deadlineNanos, reader).whenDone(result::complete));
             } else {
                 result.complete(outcome);
             }
@@ -297,7 +304,8 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
 
     private String whyNotLeading() {
         return service.leader()
-                .map(leader -> leader.equals(nodeId) ? "the machine has halted, or is being rolled back" : leader + " leads")
+                .map(leader ->
+                        leader.equals(nodeId) ? "the machine has halted, or is being rolled back" : leader + " leads")
                 .orElse(nodeId + " has stepped down or lost its majority, and knows no leader");
     }
 

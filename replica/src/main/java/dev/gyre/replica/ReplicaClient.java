@@ -73,7 +73,11 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
      */
     public static <C, R> ReplicaClient<C, R> connect(String addresses, Class<? extends Machine<C, R>> machine) {
         return connect(
- addresses, Wire.MAIN, Codecs.of(machine, Optional.empty(), Optional.empty()), NetClientOptions.DEFAULT, ClientCore.DEFAULT_TIMEOUT);
+                addresses,
+                Wire.MAIN,
+                Codecs.of(machine, Optional.empty(), Optional.empty()),
+                NetClientOptions.DEFAULT,
+                ClientCore.DEFAULT_TIMEOUT);
     }
 
     /**
@@ -98,7 +102,8 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
      */
     public static <C, R> ReplicaClient<C, R> connect(Cluster cluster, ReplicaSpec<C, R, ?> spec) {
         var options = NetClientOptions.DEFAULT.withCredentials(cluster.credentials());
-        return connect(cluster.addresses(), cluster.group().orElse(Wire.MAIN), spec.codecs(), options, cluster.timeout());
+        return connect(
+                cluster.addresses(), cluster.group().orElse(Wire.MAIN), spec.codecs(), options, cluster.timeout());
     }
 
     private static <C, R> ReplicaClient<C, R> connect(

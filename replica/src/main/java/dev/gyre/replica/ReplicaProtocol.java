@@ -88,7 +88,8 @@ public sealed interface ReplicaProtocol {
      * @param index the {@linkplain Context#index index} of the command, or for a query that of the last command
      * @param reply the result of {@link Machine#apply}
      */
-    record Applied(long index, @JsonSetter(nulls = Nulls.SET) Encoded reply) implements ReplicaProtocol {}
+    record Applied(
+            long index, @JsonSetter(nulls = Nulls.SET) Encoded reply) implements ReplicaProtocol {}
 
     /**
      * The final refusal of a command. Unlike after an error reply, a retry is pointless.

@@ -70,7 +70,10 @@ public final class ReplicaService<C, R, S extends Machine<C, R>> implements Serv
     }
 
     private ReplicaService(
-            NodeContext<ReplicaProtocol, Runnable> node, ReplicaNode host, Member<C, R, S> member, Codecs<C, R> codecs) {
+            NodeContext<ReplicaProtocol, Runnable> node,
+            ReplicaNode host,
+            Member<C, R, S> member,
+            Codecs<C, R> codecs) {
         this.node = node;
         this.host = host;
         this.member = member;
@@ -96,7 +99,8 @@ public final class ReplicaService<C, R, S extends Machine<C, R>> implements Serv
     <D, Q, T extends Machine<D, Q>> ReplicaService<D, Q, T> addGroup(
             String name, ReplicaSpec<D, Q, T> spec, Optional<List<String>> founders) {
         var program = spec.program();
-        return new ReplicaService<>(node, host, host.start(name, founders, program, spec.settings(program)), program.codecs());
+        return new ReplicaService<>(
+                node, host, host.start(name, founders, program, spec.settings(program)), program.codecs());
     }
 
     /** Returns the client through which this node submits commands of its own, with all roles. */

@@ -95,10 +95,9 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
     public static <C, R, S extends DiskMachine<C, R>> ReplicaSpec<C, R, S> onDisk(
             Class<S> type, Function<Path, S> factory) {
         return new ReplicaSpec<>(type, machineFolder -> {
-            var folder = machineFolder
-                    .orElseThrow(() -> new IllegalArgumentException(type.getSimpleName()
-                            + " keeps its state on disk, but the node has no data folder: set one with"
-                            + " NetSettings.dataIn or --data-dir"));
+            var folder = machineFolder.orElseThrow(() -> new IllegalArgumentException(type.getSimpleName()
+                    + " keeps its state on disk, but the node has no data folder: set one with"
+                    + " NetSettings.dataIn or --data-dir"));
             try {
                 return factory.apply(Files.createDirectories(folder));
             } catch (IOException e) {

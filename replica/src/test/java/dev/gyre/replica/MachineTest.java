@@ -55,7 +55,8 @@ class MachineTest {
             for (int i = 0; i < 2; i++) {
                 script.pause(Duration.ofMillis(2300));
                 script.get(
-                        () -> script.operator(Wire.MAIN).transferFrom(replicas.getFirst().leader().orElseThrow()),
+                        () -> script.operator(Wire.MAIN)
+                                .transferFrom(replicas.getFirst().leader().orElseThrow()),
                         done -> {});
             }
             script.expect(() -> client.query(new Bank.GetBalance("a")), Bank.balanceOf(0));
@@ -88,7 +89,8 @@ class MachineTest {
             script.expect(() -> client.submit(Bank.deposit("a", 1)), Bank.balanceOf(1));
             script.pause(Duration.ofSeconds(15));
             script.expect(() -> client.submit(Bank.deposit("a", 1)), Bank.balanceOf(2));
-            script.then(() -> assertThat(script.sent(Wire.Opened.class).stream().distinct()).hasSize(2));
+            script.then(() -> assertThat(script.sent(Wire.Opened.class).stream().distinct())
+                    .hasSize(2));
         });
     }
 
@@ -127,7 +129,10 @@ class MachineTest {
                             .toList()),
                     replies -> assertThat(replies.orThrow()).allMatch(Outcome.Ok.class::isInstance));
             // A member that does not lead forwards each request, which then counts twice.
-            script.then(() -> assertThat(script.sent(Wire.Submit.class).stream().mapToInt(request -> request.commands().size()).sum()).isBetween(commands, 6 * commands));
+            script.then(() -> assertThat(script.sent(Wire.Submit.class).stream()
+                            .mapToInt(request -> request.commands().size())
+                            .sum())
+                    .isBetween(commands, 6 * commands));
         });
     }
 

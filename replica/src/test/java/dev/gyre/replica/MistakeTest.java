@@ -20,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Mistakes in a machine, none of which may stop its group for good. */
 class MistakeTest {
     private static final Optional<String> NONE = Optional.empty();
-    private static final ReplicaSpec<Registry.Command, Optional<String>, Registry> SPEC = Registry.SPEC.withRollback(true);
+    private static final ReplicaSpec<Registry.Command, Optional<String>, Registry> SPEC =
+            Registry.SPEC.withRollback(true);
 
     /** The value that the program of each node rejects. */
     private final SortedMap<String, String> rejected = new TreeMap<>();
@@ -49,7 +50,8 @@ class MistakeTest {
     void commandThatThrowsIsUndoneAndTheOthersOfItsEntryApply() {
         simulate(script -> {
             var client = script.client(SPEC);
-            var commands = List.of(new Registry.Put("a", "1"), new Registry.PutAndThrow("a"), new Registry.Put("a", "2"));
+            var commands =
+                    List.of(new Registry.Put("a", "1"), new Registry.PutAndThrow("a"), new Registry.Put("a", "2"));
             script.get(() -> Promise.all(commands.stream().map(client::submit).toList()), outcomes -> {
                 assertThat(outcomes.get(0).orThrow()).isEmpty();
                 assertThat(Script.definiteError(outcomes.get(1)).text()).contains("a mistake in the machine");
@@ -83,8 +85,9 @@ class MistakeTest {
             script.then(() -> Script.NODES.forEach(node -> rejected.put(node, "bad")));
             script.restartAll();
             script.pause(Duration.ofSeconds(10));
-            script.get(() -> operator.problems("n1"), problems -> assertThat(problems)
-                    .anyMatch(problem -> problem.contains("bad is not allowed")));
+            script.get(
+                    () -> operator.problems("n1"),
+                    problems -> assertThat(problems).anyMatch(problem -> problem.contains("bad is not allowed")));
 
             script.expectError(() -> operator.refuse("n1", 1), "has not halted at index 1");
             script.expect(() -> operator.refuseAsAdvised("n1"), true);
@@ -126,10 +129,12 @@ class MistakeTest {
         var spec = ReplicaSpec.of(Echo.class, Echo::new);
         Script.run(spec, script -> {
             var client = script.client(spec);
-            script.call(() -> client.submit(length), outcome -> assertThat(outcome)
-                    .isInstanceOf(Outcome.Unknown.class)
-                    .asString()
-                    .contains("the command was applied, but its reply cannot be sent"));
+            script.call(
+                    () -> client.submit(length),
+                    outcome -> assertThat(outcome)
+                            .isInstanceOf(Outcome.Unknown.class)
+                            .asString()
+                            .contains("the command was applied, but its reply cannot be sent"));
             script.restartAll();
             script.expect(() -> client.submit(1), "2x");
         });

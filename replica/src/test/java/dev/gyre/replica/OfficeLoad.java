@@ -58,8 +58,9 @@ final class OfficeLoad {
             var client = NodeClient.in(run, group, SPEC);
             var ids = new ArrayList<Integer>();
             idsOfClients.add(ids);
-            run.every(Duration.ofMillis(400), () -> IntStream.rangeClosed(0, run.random().nextInt(3))
-                    .forEach(each -> count(client, ids)));
+            run.every(
+                    Duration.ofMillis(400),
+                    () -> IntStream.rangeClosed(0, run.random().nextInt(3)).forEach(each -> count(client, ids)));
             run.every(Duration.ofMillis(700), () -> acquire(client, Office.LEASE));
             if (world.hasMistakes()) {
                 run.after(sometime(), () -> fail(client));
@@ -96,7 +97,8 @@ final class OfficeLoad {
         long untilNanos = run.nowNanos() + Office.LEASE.minus(LEASE_MARGIN).toNanos();
         var reply = client.submit(new Office.Acquire(), timeout);
         reply.whenDone(outcome -> {
-            if (outcome instanceof Outcome.Ok<Office.Reply>(Office.Granted(long token)) && run.nowNanos() < untilNanos) {
+            if (outcome instanceof Outcome.Ok<Office.Reply>(Office.Granted(long token))
+                    && run.nowNanos() < untilNanos) {
                 history.leased(token, run.nowNanos(), untilNanos);
             }
         });
@@ -113,12 +115,14 @@ final class OfficeLoad {
     }
 
     private void superviseHalts() {
-        run.after(Duration.ofSeconds(2), () -> operator.refuseAsAdvised(run.anyNode()).whenDone(outcome -> {
-            if (outcome.equals(new Outcome.Ok<>(true))) {
-                exercised.add("an operator refuses a command");
-            }
-            superviseHalts();
-        }));
+        run.after(
+                Duration.ofSeconds(2),
+                () -> operator.refuseAsAdvised(run.anyNode()).whenDone(outcome -> {
+                    if (outcome.equals(new Outcome.Ok<>(true))) {
+                        exercised.add("an operator refuses a command");
+                    }
+                    superviseHalts();
+                }));
     }
 
     private Promise<Long> read() {
@@ -172,9 +176,11 @@ final class OfficeLoad {
                 if (run.nowNanos() < OfficeRun.CHAOS.toNanos()) {
                     exercised.add("a backup is restored during the faults");
                 }
-                persist(this::read, index -> assertThat(OfficeHistory.isAfterRestore(index))
-                        .as("the index %d after a restore has risen", index)
-                        .isTrue());
+                persist(
+                        this::read,
+                        index -> assertThat(OfficeHistory.isAfterRestore(index))
+                                .as("the index %d after a restore has risen", index)
+                                .isTrue());
             });
         });
     }
@@ -193,14 +199,20 @@ final class OfficeLoad {
     }
 
     void check() {
-        assertThat(isRestored).as("the backup has been restored; %s", lastFailure).isEqualTo(world.restores());
-        assertThat(isServing).as("the group serves after the faults; %s", lastFailure).isTrue();
+        assertThat(isRestored)
+                .as("the backup has been restored; %s", lastFailure)
+                .isEqualTo(world.restores());
+        assertThat(isServing)
+                .as("the group serves after the faults; %s", lastFailure)
+                .isTrue();
         assertThat(outcomes).as("the outcomes of the commands").hasSize(submitted);
         assertThat(watchedIndex).as("the index of the watch").isGreaterThanOrEqualTo(history.lastCountIndex());
         idsOfClients.forEach(history::requireOrder);
         outcomes.forEach((id, outcome) -> {
             if (outcome instanceof Outcome.Failed<?>(var error)) {
-                assertThat(history.isApplied(id)).as("%d is applied despite %s", id, error).isFalse();
+                assertThat(history.isApplied(id))
+                        .as("%d is applied despite %s", id, error)
+                        .isFalse();
             } else if (outcome instanceof Outcome.Unknown<?>(var error)) {
                 assertThat(!world.isPatient() || (isRestored && error.text().contains("session has ended")))
                         .as("a patient client may be in doubt: %s", error)

@@ -117,7 +117,8 @@ final class OfficeRun {
 
     private ReplicaSpec<Office.Command, Office.Reply, ?> spec(NodeContext<?, ?> node, String group) {
         if (!world.isOnDisk()) {
-            return ReplicaSpec.of(Office.class, () -> audited(new Office(), group)).withRollback(world.hasMistakes());
+            return ReplicaSpec.of(Office.class, () -> audited(new Office(), group))
+                    .withRollback(world.hasMistakes());
         }
         var disk = disksOfNodes
                 .computeIfAbsent(node.nodeId(), id -> new TreeMap<>())

@@ -44,20 +44,26 @@ class OperationTest {
     void furtherGroupIsBackedUpRestoredAndDeletedOnItsOwn() throws IOException {
         var file = folder.resolve("backup");
         try (var cluster = NetCluster.start(folder, BANK);
-                var client = ReplicaClient.connect(Cluster.at(cluster.addresses()).withGroup("names"), Registry.SPEC)) {
+                var client =
+                        ReplicaClient.connect(Cluster.at(cluster.addresses()).withGroup("names"), Registry.SPEC)) {
             var groups = cluster.ids().stream()
                     .map(id -> cluster.get(id).addGroup("names", Registry.SPEC))
                     .toList();
             var large = "x".repeat(700_000);
             client.submit(new Registry.Put("a", large)).join();
             client.submit(new Registry.Put("b", large)).join();
-            assertThat(admin(cluster, "backup", file.toString(), "--group", "names")).startsWith("0");
+            assertThat(admin(cluster, "backup", file.toString(), "--group", "names"))
+                    .startsWith("0");
             client.submit(new Registry.Remove("a")).join();
             cluster.get("n0").submit(Bank.deposit("a", 1)).join();
 
-            assertThat(admin(cluster, "restore", file.toString())).startsWith("1").contains("a backup of a Registry");
-            assertThat(admin(cluster, "restore", file.toString(), "--group", "names")).startsWith("0");
-            assertThat(groups).allMatch(group -> group.read(names -> names.values.size()).join() == 2);
+            assertThat(admin(cluster, "restore", file.toString()))
+                    .startsWith("1")
+                    .contains("a backup of a Registry");
+            assertThat(admin(cluster, "restore", file.toString(), "--group", "names"))
+                    .startsWith("0");
+            assertThat(groups)
+                    .allMatch(group -> group.read(names -> names.values.size()).join() == 2);
             assertThat(cluster.get("n1").read(bank -> bank.balance("a")).join()).isEqualTo("1");
             assertThat(admin(cluster, "status", "--group", "other", "--timeout", "200ms"))
                     .contains("has no group \"other\"");
@@ -78,7 +84,8 @@ class OperationTest {
         try (var cluster = NetCluster.start(folder, BANK);
                 var client = Cluster.at(cluster.addresses()).connect(Admin.class)) {
             cluster.get("n0").submit(Bank.deposit("a", 1)).join();
-            var outcome = client.call(new Admin.Backup(0, 0), Duration.ofSeconds(60)).join();
+            var outcome =
+                    client.call(new Admin.Backup(0, 0), Duration.ofSeconds(60)).join();
             assertThat(Script.definiteError(outcome).text()).contains("release 0.3.0 or later");
         }
     }
@@ -86,7 +93,9 @@ class OperationTest {
     @Test
     void haltedGroupNamesTheCommandWithWhichAnOperatorRecoversIt() {
         try (var cluster = new NetCluster<Registry.Command, Optional<String>, Registry>(folder, 1)) {
-            cluster.start("n0", Registry.SPEC).submit(new Registry.Put("a", "bad")).join();
+            cluster.start("n0", Registry.SPEC)
+                    .submit(new Registry.Put("a", "bad"))
+                    .join();
             cluster.stop("n0");
             var replica = cluster.start("n0", ReplicaSpec.of(Registry.class, () -> Registry.rejecting("bad")));
             var status = NetCluster.await().until(() -> admin(cluster, "status"), text -> text.contains("has halted"));
@@ -113,8 +122,9 @@ class OperationTest {
 
     @Test
     void authorizerSeesEachCommandOfABatchAsARequestOfThePublicProtocol() {
-        var options = NetOptions.DEFAULT.withAuthorizer((principal, required, request) ->
-                !(request instanceof ReplicaProtocol.Submit submit && submit.command().json().contains("secret")));
+        var options = NetOptions.DEFAULT.withAuthorizer(
+                (principal, required, request) -> !(request instanceof ReplicaProtocol.Submit submit
+                        && submit.command().json().contains("secret")));
         var cluster = new NetCluster<>(folder, 1);
         try (var replica = Replica.start(cluster.settings("n0"), options, BANK);
                 var client = ReplicaClient.connect(cluster.addresses(), Bank.class)) {
@@ -133,14 +143,17 @@ class OperationTest {
                 var client = ReplicaClient.connect(cluster.addresses(), Bank.class)) {
             var registry = new SimpleMeterRegistry();
             cluster.start("n0", BANK).netNode().bindTo(registry);
-            client.submit(new Bank.DepositLater("a", BigDecimal.ONE, Duration.ofHours(1))).join();
+            client.submit(new Bank.DepositLater("a", BigDecimal.ONE, Duration.ofHours(1)))
+                    .join();
             var unused = client.watch("", 0, published -> {});
 
             for (var name : List.of("sessions", "timers", "watches")) {
-                NetCluster.await().untilAsserted(() -> assertThat(registry.getMeters())
-                        .filteredOn(meter -> meter.getId().getName().matches(".*replica." + name))
-                        .singleElement()
-                        .matches(meter -> meter.measure().iterator().next().getValue() == 1));
+                NetCluster.await()
+                        .untilAsserted(() -> assertThat(registry.getMeters())
+                                .filteredOn(meter -> meter.getId().getName().matches(".*replica." + name))
+                                .singleElement()
+                                .matches(meter ->
+                                        meter.measure().iterator().next().getValue() == 1));
             }
         }
     }

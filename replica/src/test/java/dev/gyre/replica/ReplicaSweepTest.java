@@ -32,11 +32,11 @@ class ReplicaSweepTest {
                             "the leader changes",
                             "the lease changes hands",
                             "a checkpoint is installed",
-"a node has several groups",
-"a backup is restored during the faults",
-"a restore ends a watch",
-"a command that throws is refused",
-"an operator refuses a command")
+                            "a node has several groups",
+                            "a backup is restored during the faults",
+                            "a restore ends a watch",
+                            "a command that throws is refused",
+                            "an operator refuses a command")
                     .allSatisfy((situation, count) ->
                             assertThat(count).as(situation).isGreaterThan(SEEDS.count() / 100));
         }

@@ -91,7 +91,8 @@ class RestoreTest {
             script.pause(Duration.ofSeconds(3));
             script.get(script.operator(Wire.MAIN)::backup, backup::set);
             script.expectError(
-                    () -> script.operator("bank").restore(backup()), "a backup of a Registry, and this node runs a Bank");
+                    () -> script.operator("bank").restore(backup()),
+                    "a backup of a Registry, and this node runs a Bank");
             script.expect(() -> client.submit(Bank.deposit("a", 1)), Bank.balanceOf(2));
         });
     }

@@ -30,9 +30,13 @@ class SessionTest {
                 script.then(() -> replies.add(
                         client.submit(new Registry.Put("a", String.valueOf(replies.size())), Duration.ofMinutes(2))));
             }
-            script.get(() -> Promise.all(replies), outcomes -> assertThat(outcomes)
-                    .map(outcome -> outcome.orThrow().map(Integer::parseInt).orElse(-1))
-                    .containsExactlyElementsOf(IntStream.range(-1, 199).boxed().toList()));
+            script.get(
+                    () -> Promise.all(replies),
+                    outcomes -> assertThat(outcomes)
+                            .map(outcome ->
+                                    outcome.orThrow().map(Integer::parseInt).orElse(-1))
+                            .containsExactlyElementsOf(
+                                    IntStream.range(-1, 199).boxed().toList()));
         });
     }
 
@@ -47,7 +51,8 @@ class SessionTest {
                             .toList()),
                     outcomes -> assertThat(outcomes).containsOnly(new Outcome.Ok<>(NONE)));
             script.then(() -> {
-                assertThat(script.sent(Wire.Submit.class)).allMatch(request -> request.commands().size() == 500);
+                assertThat(script.sent(Wire.Submit.class))
+                        .allMatch(request -> request.commands().size() == 500);
                 assertThat(replicas).allMatch(replica -> replica.raft().status().appliedIndex() < 10);
             });
         });
@@ -89,7 +94,8 @@ class SessionTest {
 
             script.inject(new Fault.HealLinks());
             script.pause(TIMEOUT);
-            script.then(() -> assertThat(ended).containsExactly(script.sent(Wire.Opened.class).getFirst().session()));
+            script.then(() -> assertThat(ended)
+                    .containsExactly(script.sent(Wire.Opened.class).getFirst().session()));
             script.expect(() -> owner.submit(new Registry.Claim("a")), NONE);
         });
     }
@@ -103,7 +109,9 @@ class SessionTest {
             script.expect(
                     () -> raw.call(
                             "n0",
-                            new Wire.Close(Wire.MAIN, script.sent(Wire.Opened.class).getFirst().session()),
+                            new Wire.Close(
+                                    Wire.MAIN,
+                                    script.sent(Wire.Opened.class).getFirst().session()),
                             TIMEOUT),
                     new Wire.Done());
             script.expect(() -> client.query(new Registry.Get("a")), NONE);

@@ -33,7 +33,8 @@ class ThreadsTest {
                 var client = ReplicaClient.connect(cluster.addresses(), Bank.class)) {
             var replies = IntStream.range(0, 100)
                     .mapToObj(i -> client.submit(Bank.deposit("a", 1))
-                            .thenApply(reply -> client.submit(Bank.deposit("b", 1)).join()))
+                            .thenApply(
+                                    reply -> client.submit(Bank.deposit("b", 1)).join()))
                     .toList();
             assertThat(replies.stream().map(CompletableFuture::join)).contains(Bank.balanceOf(100));
         }
@@ -43,7 +44,9 @@ class ThreadsTest {
     void readerThatWaitsForItsOwnReplicaFailsInsteadOfHanging() {
         try (var cluster = alone()) {
             var replica = cluster.get("n0");
-            assertThatThrownBy(() -> replica.read(bank -> replica.submit(new Bank.Draw()).join()).join())
+            assertThatThrownBy(() -> replica.read(
+                                    bank -> replica.submit(new Bank.Draw()).join())
+                            .join())
                     .hasMessageContaining("must not wait for its own replica");
             assertThat(replica.submit(Bank.deposit("a", 1)).join()).isEqualTo(Bank.balanceOf(1));
         }
@@ -89,8 +92,11 @@ class ThreadsTest {
             var unused = stuck.read(office -> entered.complete(true) && release.join());
             try {
                 entered.join();
-                assertThat(other.submit(new Office.Count(7), Duration.ofSeconds(90)).join()).isEqualTo(new Office.Counted(7, 1));
-                NetCluster.await().until(() -> stuck.problems().join().toString().contains("state machine"));
+                assertThat(other.submit(new Office.Count(7), Duration.ofSeconds(90))
+                                .join())
+                        .isEqualTo(new Office.Counted(7, 1));
+                NetCluster.await()
+                        .until(() -> stuck.problems().join().toString().contains("state machine"));
             } finally {
                 release.complete(true);
             }

@@ -47,7 +47,8 @@ class UpgradeTest {
             return switch (command) {
                 case Add(long amount) -> set(total + amount);
                 case Reset() -> set(0);
-                case Several(var commands) -> commands.stream().mapToLong(each -> apply(each, context)).sum();
+                case Several(var commands) ->
+                    commands.stream().mapToLong(each -> apply(each, context)).sum();
                 case GetVersion() -> (long) context.version();
             };
         }
@@ -115,7 +116,8 @@ class UpgradeTest {
         Script.run(spec, script -> {
             var client = script.client(spec);
             script.expect(() -> client.submit(new Second.Several(List.of(new Second.Add(5)))), 5L);
-            script.call(() -> client.submit(new Second.Several(List.of(new Second.Reset()))), UpgradeTest::assertNotActive);
+            script.call(
+                    () -> client.submit(new Second.Several(List.of(new Second.Reset()))), UpgradeTest::assertNotActive);
         });
     }
 

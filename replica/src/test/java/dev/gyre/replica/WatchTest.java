@@ -24,7 +24,8 @@ class WatchTest {
             script.get(() -> client.submit(new Registry.Put("a", "2")), previous -> {});
             script.get(() -> client.submit(new Registry.Remove("a")), previous -> {});
             script.get(
-                    () -> client.watch("a", read.getFirst().index(), next -> events.add(next.event()) && events.size() < 2),
+                    () -> client.watch(
+                            "a", read.getFirst().index(), next -> events.add(next.event()) && events.size() < 2),
                     index -> {
                         assertThat(read.getFirst().value()).contains("1");
                         assertThat(events).containsExactly(Optional.of("2"), Optional.empty());
@@ -38,7 +39,8 @@ class WatchTest {
         Script.run(spec, script -> {
             var client = script.client(spec);
             var timers = IntStream.range(0, 8)
-                    .<Registry.Command>mapToObj(i -> new Registry.PutLater("key" + i, "x".repeat(300_000), Duration.ofSeconds(5)))
+                    .<Registry.Command>mapToObj(
+                            i -> new Registry.PutLater("key" + i, "x".repeat(300_000), Duration.ofSeconds(5)))
                     .toList();
             script.get(() -> Promise.all(timers.stream().map(client::submit).toList()), outcomes -> {});
             script.pause(Duration.ofSeconds(6));
@@ -46,7 +48,8 @@ class WatchTest {
             script.get(
                     () -> client.watch("key", 0, next -> indexes.add(next.index()) && indexes.size() < timers.size()),
                     index -> assertThat(indexes).hasSameSizeAs(timers));
-            script.then(() -> assertThat(script.sent(Wire.Events.class)).allMatch(page -> page.events().size() <= 3));
+            script.then(() -> assertThat(script.sent(Wire.Events.class))
+                    .allMatch(page -> page.events().size() <= 3));
         });
     }
 

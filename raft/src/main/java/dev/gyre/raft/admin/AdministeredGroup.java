@@ -149,7 +149,7 @@ public final class AdministeredGroup {
 
     private Promise<Admin> dispatch(Admin request, boolean mayForward) {
         return node.<Admin>guarded(
- switch (request) {
+                switch (request) {
                     case Admin.Status() -> Promise.of(new Outcome.Ok<>(status()));
                     case Admin.AddMember add -> leaderRequests.add(add, mayForward);
                     case Admin.RemoveMember remove -> leaderRequests.remove(remove, mayForward);

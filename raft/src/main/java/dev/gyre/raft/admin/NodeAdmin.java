@@ -106,7 +106,9 @@ public final class NodeAdmin {
             case GroupRequest.ForGroup(var group, var inner) ->
                 group(group, inner, network).serve(inner, isFromClient(network)).map(GroupRequest.ForGroupOk::new);
             case GroupRequest.ReadBackup(var group, long id, long offset) ->
-                group(group, new Admin.Backup(id, clamp(offset)), network).state().readBackup(id, offset);
+                group(group, new Admin.Backup(id, clamp(offset)), network)
+                        .state()
+                        .readBackup(id, offset);
             case GroupRequest.BeginUpload(var group, long size, var sha256) ->
                 group(group, new Admin.RestoreBegin(clamp(size), sha256), network)
                         .state()
@@ -151,7 +153,8 @@ public final class NodeAdmin {
         if (group == null) {
             throw new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    node.nodeId() + " has no group \"" + LogText.truncate(name) + "\": check the name, or ask another node");
+                    node.nodeId() + " has no group \"" + LogText.truncate(name)
+                            + "\": check the name, or ask another node");
         }
         return group;
     }

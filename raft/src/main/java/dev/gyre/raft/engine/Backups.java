@@ -159,8 +159,11 @@ final class Backups {
                 closed.backup.spool.delete();
                 return true;
             };
-            Background.run(node, deletion, result -> result.failure()
-                    .ifPresent(failure -> log.warn("{}: cannot delete backup {}", node.nodeId(), id, failure)));
+            Background.run(
+                    node,
+                    deletion,
+                    result -> result.failure()
+                            .ifPresent(failure -> log.warn("{}: cannot delete backup {}", node.nodeId(), id, failure)));
         }
     }
 }

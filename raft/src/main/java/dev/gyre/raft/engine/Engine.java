@@ -97,10 +97,12 @@ public final class Engine implements StateAdmin {
                 raft,
                 holder,
                 quota,
-                () -> readCurrent(() -> new Restores.View(holder.upload(), holder.lastRestore())).map(Attempt::get),
+                () -> readCurrent(() -> new Restores.View(holder.upload(), holder.lastRestore()))
+                        .map(Attempt::get),
                 driver::propose);
         var monitoring = node.monitoring();
-        sizeGauge = monitoring.gauge(SIZE_GAUGE, "Estimated size of the replicated state when it was last measured.", group);
+        sizeGauge = monitoring.gauge(
+                SIZE_GAUGE, "Estimated size of the replicated state when it was last measured.", group);
         quota.limitBytes()
                 .ifPresent(limit -> monitoring
                         .gauge(QUOTA_GAUGE, "Size of the state above which it may not grow.", group)
@@ -162,7 +164,11 @@ public final class Engine implements StateAdmin {
                 },
                 result -> {
                     if (isRestore && result instanceof Outcome.Ok) {
-                        log.info("{} {}: the state has been replaced by a backup at index {}", node.nodeId(), group, index);
+                        log.info(
+                                "{} {}: the state has been replaced by a backup at index {}",
+                                node.nodeId(),
+                                group,
+                                index);
                         replaced();
                     }
                     restores.uploadChanged();

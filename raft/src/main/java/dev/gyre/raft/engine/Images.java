@@ -86,10 +86,11 @@ final class Images {
             return;
         }
         var image = result.get();
-        image.sizeBytes().ifPresent(bytes -> executor.read(() -> {
-            quota.measuredAt(captured.mark(), bytes);
-            return true;
-        }));
+        image.sizeBytes()
+                .ifPresent(bytes -> executor.read(() -> {
+                    quota.measuredAt(captured.mark(), bytes);
+                    return true;
+                }));
         finish(new Outcome.Ok<>(new Encoded(captured.logIndex(), image)));
     }
 

@@ -139,11 +139,12 @@ final class Persistence {
     private void commit(Runnable then) {
         long index = deliveredIndex;
         if (!isStopped) {
-            executor.update(() -> "commit the state at index " + index, false, () -> holder.commit(index), isDurable -> {
-                if (isDurable) {
-                    then.run();
-                }
-            });
+            executor.update(
+                    () -> "commit the state at index " + index, false, () -> holder.commit(index), isDurable -> {
+                        if (isDurable) {
+                            then.run();
+                        }
+                    });
         }
     }
 

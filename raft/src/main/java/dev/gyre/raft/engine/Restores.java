@@ -115,7 +115,9 @@ final class Restores {
                     "a part may have at most " + maxPartBytes + " bytes, but has " + bytes.length);
         }
         // Without an upload, the members have not confirmed that they can read the entry.
-        return andThen(read.get(), view -> propose(new Control.Part(view.upload(id).id(), offset, bytes)))
+        return andThen(
+                        read.get(),
+                        view -> propose(new Control.Part(view.upload(id).id(), offset, bytes)))
                 .map(this::progress);
     }
 

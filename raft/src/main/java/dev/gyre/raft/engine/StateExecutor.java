@@ -67,7 +67,8 @@ final class StateExecutor {
      * @param mayBlock whether every task has to run in the background
      * @param onStall runs when {@link #stall} begins or ends, and after each further {@link #STALL_TIMEOUT}
      */
-    StateExecutor(NodeContext<?, Runnable> node, Consumer<Promise<?>> holdDelivery, boolean mayBlock, Runnable onStall) {
+    StateExecutor(
+            NodeContext<?, Runnable> node, Consumer<Promise<?>> holdDelivery, boolean mayBlock, Runnable onStall) {
         this.node = node;
         this.holdDelivery = holdDelivery;
         this.mayBlock = mayBlock;
@@ -106,7 +107,12 @@ final class StateExecutor {
         }
         var promise = new Promise<Attempt<T>>();
         submit(
-                new Task<>(() -> "serve a read", work, result -> promise.complete(new Outcome.Ok<>(result)), mayBlock, false),
+                new Task<>(
+                        () -> "serve a read",
+                        work,
+                        result -> promise.complete(new Outcome.Ok<>(result)),
+                        mayBlock,
+                        false),
                 false);
         return promise;
     }

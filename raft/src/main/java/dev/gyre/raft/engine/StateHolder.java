@@ -112,7 +112,8 @@ final class StateHolder {
         }
         var current = upload;
         if (control instanceof Control.Begin(long size, var sha256)) {
-            current = current != null && current.isOf(size, sha256) ? current : Upload.begin(index, size, sha256, folder);
+            current =
+                    current != null && current.isOf(size, sha256) ? current : Upload.begin(index, size, sha256, folder);
             upload = current;
         } else if (current == null || current.id() != control.restore()) {
             return Outcome.of(notInProgress(control.restore()));
@@ -166,7 +167,8 @@ final class StateHolder {
 
     private void committed() {
         committedIndex = logIndex;
-        committedUpload = upload().map(current -> Upload.FILE_PREFIX + current.id()).orElse("");
+        committedUpload =
+                upload().map(current -> Upload.FILE_PREFIX + current.id()).orElse("");
         quota.measure();
     }
 
@@ -213,7 +215,8 @@ final class StateHolder {
         }
         var prefix = current.image();
         var both = new State.Capture(
-                capture.isCopy(), () -> new Concatenation(prefix, capture.encoding().call()));
+                capture.isCopy(),
+                () -> new Concatenation(prefix, capture.encoding().call()));
         return new Captured(logIndex, both, quota.mark());
     }
 

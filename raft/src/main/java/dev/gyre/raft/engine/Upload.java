@@ -158,7 +158,8 @@ final class Upload {
         return read(snapshot, folder, false);
     }
 
-    private static Optional<Upload> read(InputStream stream, Optional<Path> folder, boolean isInFile) throws IOException {
+    private static Optional<Upload> read(InputStream stream, Optional<Path> folder, boolean isInFile)
+            throws IOException {
         stream.mark(MAGIC.length);
         var magic = stream.readNBytes(MAGIC.length);
         boolean isLarge = Arrays.equals(magic, LARGE_MAGIC);
@@ -177,7 +178,8 @@ final class Upload {
             file.keep(received);
             spool = file;
         } else {
-            // The last commit may refer to a file of this upload, so its name is taken over only when this one is whole.
+            // The last commit may refer to a file of this upload, so its name is taken over only when this one is
+            // whole.
             spool = Spool.create(folder, FILE_PREFIX + "incoming");
             try (var out = spool.append()) {
                 copy(in, received, out);

@@ -252,7 +252,9 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
                 quota.admit(request, state.machine().growthOf(request));
                 return new Command<>(message.request(), request);
             });
-            admin.node().guarded(admitted).whenDone(command -> raft.propose(command.orThrow().get()));
+            admin.node()
+                    .guarded(admitted)
+                    .whenDone(command -> raft.propose(command.orThrow().get()));
         } else {
             raft.propose(new Command<>(message.request(), request));
         }

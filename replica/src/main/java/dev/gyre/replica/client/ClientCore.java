@@ -115,7 +115,9 @@ public final class ClientCore<C, R> {
 
     /** Returns a promise of the index of the latest command. */
     public Promise<Long> index(Duration timeout) {
-        return convert(ask(new Wire.Watch(group, "", OptionalLong.empty()), timeout), reply -> pageIn(reply).index());
+        return convert(
+                ask(new Wire.Watch(group, "", OptionalLong.empty()), timeout),
+                reply -> pageIn(reply).index());
     }
 
     public Poll<R> poll(String prefix, long after) {

@@ -54,7 +54,9 @@ final class Commands {
 
     void submit(Submission submission) {
         if (waiting.size() >= MAX_WAITING || isClosed) {
-            var reason = isClosed ? "the client has been closed" : MAX_WAITING + " commands of this client are already waiting";
+            var reason = isClosed
+                    ? "the client has been closed"
+                    : MAX_WAITING + " commands of this client are already waiting";
             submission.complete(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, reason)));
             return;
         }
@@ -122,7 +124,8 @@ final class Commands {
                 cancelTimer.run();
             }
             timerNanos = deadlineNanos;
-            cancelTimer = transport.after(Duration.ofNanos(Math.max(0, deadlineNanos - transport.nowNanos())), this::expire);
+            cancelTimer =
+                    transport.after(Duration.ofNanos(Math.max(0, deadlineNanos - transport.nowNanos())), this::expire);
         }
     }
 
@@ -130,7 +133,9 @@ final class Commands {
         cancelTimer = null;
         long now = transport.nowNanos();
         var sent = session == null ? List.<Submission>of() : session.open();
-        var unsent = waiting.stream().filter(submission -> submission.deadlineNanos - now <= 0).toList();
+        var unsent = waiting.stream()
+                .filter(submission -> submission.deadlineNanos - now <= 0)
+                .toList();
         waiting.removeIf(submission -> submission.deadlineNanos - now <= 0);
         Stream.concat(sent.stream(), waiting.stream())
                 .mapToLong(submission -> submission.deadlineNanos - now)
@@ -147,7 +152,8 @@ final class Commands {
                 // Even a refused attempt leaves doubt, because the network may have delivered another copy of it.
                 submission.complete(Outcome.of(new RpcError(
                         ErrorCode.TIMEOUT,
-                        "the command may or may not have been applied within " + submission.timeout + ": " + lastError)));
+                        "the command may or may not have been applied within " + submission.timeout + ": "
+                                + lastError)));
             }
         }
         var reason = session == null ? lastError : "earlier commands are still unanswered: " + lastError;

@@ -33,8 +33,8 @@ final class Exchange {
     static Optional<RpcError> passingError(Outcome<?> outcome) {
         return switch (outcome) {
             case Outcome.Unknown<?>(var error) -> Optional.of(error);
-            case Outcome.Failed<?>(var error) when error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE) ->
-                Optional.of(error);
+            case Outcome.Failed<?>(var error)
+            when error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE) -> Optional.of(error);
             default -> Optional.empty();
         };
     }

@@ -190,7 +190,9 @@ final class Session {
     }
 
     private void answered(Wire.Submit request, List<Submission> submissions, boolean isCurrent, List<Answer> answers) {
-        if (!answers.isEmpty() && answers.getFirst() instanceof Answer.Expired && answers.size() != submissions.size()) {
+        if (!answers.isEmpty()
+                && answers.getFirst() instanceof Answer.Expired
+                && answers.size() != submissions.size()) {
             isEnded = true;
             submissions.forEach(Session::expired);
             return;

@@ -49,6 +49,7 @@ public abstract class Submission {
     }
 
     final void completeInDoubt(String reason) {
-        complete(Outcome.of(new RpcError(ErrorCode.TIMEOUT, "the command may or may not have been applied: " + reason)));
+        complete(
+                Outcome.of(new RpcError(ErrorCode.TIMEOUT, "the command may or may not have been applied: " + reason)));
     }
 }

@@ -33,7 +33,12 @@ final class Admission<C> {
     private final StateQuota quota;
     private final Applier applier;
 
-    Admission(Program<C, ?, ?> program, ReplicatedMachine<C, ?, ?> machine, Engine engine, StateQuota quota, Applier applier) {
+    Admission(
+            Program<C, ?, ?> program,
+            ReplicatedMachine<C, ?, ?> machine,
+            Engine engine,
+            StateQuota quota,
+            Applier applier) {
         this.codecs = program.codecs();
         this.supportedVersion = program.version();
         this.machine = machine;
@@ -57,13 +62,18 @@ final class Admission<C> {
         return switch (request) {
             case ReplicaProtocol.Submit submit -> roleOf(submit.command(), Role.WRITE);
             case ReplicaProtocol.Query query -> roleOf(query.command(), Role.READ);
-            default -> PayloadTypes.of(ReplicaProtocol.class).of(request).requiredRole().orElse(Role.MEMBER);
+            default ->
+                PayloadTypes.of(ReplicaProtocol.class)
+                        .of(request)
+                        .requiredRole()
+                        .orElse(Role.MEMBER);
         };
     }
 
     private Role roleOf(Encoded command, Role usual) {
         try {
-            return codecs.declarationsOf(decode(JsonProtocol.extract(command, codecs.commands()))).roleOr(usual);
+            return codecs.declarationsOf(decode(JsonProtocol.extract(command, codecs.commands())))
+                    .roleOr(usual);
         } catch (IllegalArgumentException notBase64) {
             throw new RpcError(ErrorCode.MALFORMED_REQUEST, String.valueOf(notBase64.getMessage()));
         }
@@ -116,7 +126,8 @@ final class Admission<C> {
             if (sent.bytes().length > maxBytes) {
                 throw new RpcError(
                         ErrorCode.MALFORMED_REQUEST,
-                        "the command is too large: it has " + sent.bytes().length + " bytes, but the limit is " + maxBytes
+                        "the command is too large: it has " + sent.bytes().length + " bytes, but the limit is "
+                                + maxBytes
                                 + ". Split it, or raise both Limits.maxEntryBytes and the maxBytes of the codec");
             }
         });

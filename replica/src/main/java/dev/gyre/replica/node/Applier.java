@@ -79,10 +79,12 @@ final class Applier {
                 answer.complete(Engine.skipped());
                 return;
             }
-            if (!hooks.equals(SimulationHooks.NONE) && result.get().summary().failure().isEmpty()) {
+            if (!hooks.equals(SimulationHooks.NONE)
+                    && result.get().summary().failure().isEmpty()) {
                 // An earlier process may have applied the call that has been refused since.
-var history = name + machine.lastRefused().map(call -> " without " + call).orElse("");
-storage.comparable().ifPresent(state -> hooks.applied(history, index, state));
+                var history = name
+                        + machine.lastRefused().map(call -> " without " + call).orElse("");
+                storage.comparable().ifPresent(state -> hooks.applied(history, index, state));
             }
             changed(result.get().summary());
             answer.complete(result.get().answer());

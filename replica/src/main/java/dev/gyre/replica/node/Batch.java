@@ -50,10 +50,12 @@ final class Batch<C> {
             return result.get();
         }
         var reason = result.failure()
-                .map(failure -> failure instanceof IllegalArgumentException ? failure.getMessage() : failure.toString());
+                .map(failure ->
+                        failure instanceof IllegalArgumentException ? failure.getMessage() : failure.toString());
         throw new RpcError(
                 ErrorCode.MALFORMED_REQUEST,
-                "this is not a command of version " + supportedVersion + " of the program: " + reason.orElse("it is null"));
+                "this is not a command of version " + supportedVersion + " of the program: "
+                        + reason.orElse("it is null"));
     }
 
     /** Checks every command that has not been withheld yet. One that cannot be decoded is withheld too. */
@@ -88,7 +90,8 @@ final class Batch<C> {
         int version = 1;
         for (int i = from; i < to; i++) {
             if (decoded[i] != null) {
-                version = Math.max(version, codecs.declarationsOf((C) decoded[i]).version());
+                version =
+                        Math.max(version, codecs.declarationsOf((C) decoded[i]).version());
             }
         }
         return version;

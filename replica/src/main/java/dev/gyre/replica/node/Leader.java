@@ -91,7 +91,9 @@ final class Leader {
                 return Promises.unavailable("most founders have not reported their versions");
             }
             int version = census.commonVersion(settings.version());
-            return census.outdated().isEmpty() ? lead(version) : configure(version).map(done -> stamps.term());
+            return census.outdated().isEmpty()
+                    ? lead(version)
+                    : configure(version).map(done -> stamps.term());
         });
     }
 

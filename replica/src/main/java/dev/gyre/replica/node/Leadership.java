@@ -212,7 +212,8 @@ final class Leadership {
     }
 
     private String whyNotServing() {
-        return node.nodeId() + (leaderId.isEmpty() ? " knows no leader" : " has been elected, and is still catching up");
+        return node.nodeId()
+                + (leaderId.isEmpty() ? " knows no leader" : " has been elected, and is still catching up");
     }
 
     private void serveWaiting() {
@@ -243,7 +244,8 @@ final class Leadership {
         node.peers().recommendNode(target);
         var call = isLeaderOutdated
                 ? members.callOutdated(target, request, forwardTimeout)
-                : members.call(target, request, forwardTimeout, () -> isLeaderOutdated = leaderId.equals(Optional.of(target)));
+                : members.call(
+                        target, request, forwardTimeout, () -> isLeaderOutdated = leaderId.equals(Optional.of(target)));
         call.whenDone(outcome -> {
             if (forwarded.remove(reply)) {
                 // It is this node that the leader has denied, as a non-member, so the client should try another.

@@ -124,7 +124,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
                 node, members, storage, engine, group, program.version(), settings.hashInterval(), meters);
         // Drawn once, because the first entry of an attempt to lead may still be committed after a second attempt.
         long newGroup = node.random().nextLong(1, 1L << 53);
-        leadership = new Leadership(node, raft, engine, members, term -> leaderOf(term, newGroup, node, members), options);
+        leadership =
+                new Leadership(node, raft, engine, members, term -> leaderOf(term, newGroup, node, members), options);
         applier.onChange(this::stateChanged);
         boolean rollsBack = settings.rollsBack().orElse(hooks.equals(SimulationHooks.NONE));
         recovery = new Recovery(node, raft, engine, machine, applier, members, leadership, group, rollsBack);
@@ -144,7 +145,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
     private Leader leaderOf(long term, long newGroup, NodeContext<?, Runnable> node, Members members) {
         var summary = applier.summary();
         clock.applied(summary.timeNanos(), false);
-        return new Leader(node, engine, applier, members, hashes, settings, new Stamps(node, clock, summary, term, newGroup));
+        return new Leader(
+                node, engine, applier, members, hashes, settings, new Stamps(node, clock, summary, term, newGroup));
     }
 
     private final class Driver implements Engine.Driver {
@@ -210,7 +212,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
             }
             case Wire.Open open -> admission.authorize(new ReplicaProtocol.OpenSession(), gate);
             case Wire.Close close -> admission.authorize(new ReplicaProtocol.CloseSession(close.session()), gate);
-            case Wire.Watch watch -> admission.authorize(new ReplicaProtocol.Watch(watch.prefix(), watch.after()), gate);
+            case Wire.Watch watch ->
+                admission.authorize(new ReplicaProtocol.Watch(watch.prefix(), watch.after()), gate);
             default -> throw new RpcError(ErrorCode.PERMISSION_DENIED, "only members may send this request");
         }
         return serve(request, Origin.CLIENT);

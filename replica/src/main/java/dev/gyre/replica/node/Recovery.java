@@ -82,7 +82,10 @@ final class Recovery {
         this.group = group;
         this.rollsBack = rollsBack;
         rollbackCounter = node.monitoring()
-                .counter("replica_rollbacks", "Rollbacks of the machine for a command that the group has refused.", group);
+                .counter(
+                        "replica_rollbacks",
+                        "Rollbacks of the machine for a command that the group has refused.",
+                        group);
         applier.onChange(this::stateChanged);
     }
 
@@ -126,9 +129,11 @@ final class Recovery {
     }
 
     private static InvariantViolation fatal(Failure failure, String remark) {
-        var text = "the replica cannot apply the entry at index " + failure.call().logIndex() + ", because "
-                + failure.description() + remark;
-        return failure.cause().map(cause -> new InvariantViolation(text, cause)).orElseGet(() -> new InvariantViolation(text));
+        var text = "the replica cannot apply the entry at index "
+                + failure.call().logIndex() + ", because " + failure.description() + remark;
+        return failure.cause()
+                .map(cause -> new InvariantViolation(text, cause))
+                .orElseGet(() -> new InvariantViolation(text));
     }
 
     private void halt(Failure cause) {
@@ -150,16 +155,19 @@ final class Recovery {
 
     /** Returns what an operator has to know while the machine is halted. */
     Optional<String> problem() {
-        return failure.map(cause -> "the machine of " + node.nodeId() + " has halted at index " + cause.call().logIndex()
+        return failure.map(cause -> "the machine of " + node.nodeId() + " has halted at index "
+                + cause.call().logIndex()
                 + ", because " + cause.description() + ". If this lasts, run a program that can apply the command, or"
-                + " have the group refuse it with \"raft-admin refuse " + cause.call().logIndex()
+                + " have the group refuse it with \"raft-admin refuse "
+                + cause.call().logIndex()
                 + "\". That undoes the command even if a client has been told that it succeeded");
     }
 
     /** Returns this member's answer to a probe. */
     Wire.Report report(int version) {
         var haltedAt = failure.map(Failure::call);
-        boolean isUnacknowledged = haltedAt.isPresent() && ownEntries.contains(haltedAt.get().logIndex());
+        boolean isUnacknowledged =
+                haltedAt.isPresent() && ownEntries.contains(haltedAt.get().logIndex());
         return new Wire.Report(version, isRollingBack ? 0 : applier.summary().logIndex(), haltedAt, isUnacknowledged);
     }
 
@@ -182,8 +190,8 @@ final class Recovery {
         }
         var cause = failure.filter(halt -> halt.call().logIndex() == request.logIndex() && !isRollingBack);
         if (cause.isEmpty()) {
-            return refusal("the machine of the leader " + node.nodeId() + " has not halted at index " + request.logIndex()
-                    + ": see the problems in the status");
+            return refusal("the machine of the leader " + node.nodeId() + " has not halted at index "
+                    + request.logIndex() + ": see the problems in the status");
         }
         return decide(cause.get(), true);
     }
@@ -195,11 +203,13 @@ final class Recovery {
     /** Proposes to refuse the call if this member leads and may do so, and stops this member if the fault is its own. */
     private Promise<Wire> decide(Failure cause, boolean isOrdered) {
         // After the read, this member has seen any decision that has let another one pass.
-        return Promises.andThen(members.census(), census -> Promises.andThen(raft.read(), index -> {
-            var settled = new Promise<Boolean>();
-            engine.update("wait for decisions", () -> true, done -> settled.complete(new Outcome.Ok<>(done)));
-            return Promises.andThen(settled, done -> decide(cause, census, isOrdered));
-        }));
+        return Promises.andThen(
+                members.census(),
+                census -> Promises.andThen(raft.read(), index -> {
+                    var settled = new Promise<Boolean>();
+                    engine.update("wait for decisions", () -> true, done -> settled.complete(new Outcome.Ok<>(done)));
+                    return Promises.andThen(settled, done -> decide(cause, census, isOrdered));
+                }));
     }
 
     private Promise<Wire> decide(Failure cause, Members.Census census, boolean isOrdered) {
@@ -211,9 +221,12 @@ final class Recovery {
         boolean isUnacknowledged = report(0).isUnacknowledged();
         for (var entry : census.reports().entrySet()) {
             var report = entry.getValue();
-            if (report.logIndex() >= call.logIndex() || report.haltedAt().filter(at -> at.compareTo(call) > 0).isPresent()) {
-                var violation = fatal(cause, ". The member " + entry.getKey() + " has applied it, so the fault is in this"
-                        + " node's program or machine");
+            if (report.logIndex() >= call.logIndex()
+                    || report.haltedAt().filter(at -> at.compareTo(call) > 0).isPresent()) {
+                var violation = fatal(
+                        cause,
+                        ". The member " + entry.getKey() + " has applied it, so the fault is in this"
+                                + " node's program or machine");
                 node.vitalSignals().send(() -> {
                     throw violation;
                 });
@@ -227,14 +240,16 @@ final class Recovery {
         if (leadership.electedTerm() == 0 || !members.isMajorityWith(halted)) {
             return Promises.unavailable("a command is refused only when the leader and a majority have halted at it");
         }
-        if (!applier.summary().isBinary() && !(census.silent().isEmpty() && census.outdated().isEmpty())) {
+        if (!applier.summary().isBinary()
+                && !(census.silent().isEmpty() && census.outdated().isEmpty())) {
             return refusal("to refuse a command, every member must be running release 0.3.0 of Gyre or a later one");
         }
         if (!isOrdered && !isUnacknowledged) {
             return refusal("only an operator can refuse a command that may have been acknowledged");
         }
         var decision = new Entry.Refuse(call, "the group has refused the command, because " + cause.description());
-        return Promises.andThen(raft.submit(new Entry(true, 0, 0, 0, 0, decision)), index -> Promises.ok(new Wire.Done()));
+        return Promises.andThen(
+                raft.submit(new Entry(true, 0, 0, 0, 0, decision)), index -> Promises.ok(new Wire.Done()));
     }
 
     // ---- following a decision

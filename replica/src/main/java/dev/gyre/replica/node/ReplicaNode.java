@@ -86,7 +86,8 @@ public final class ReplicaNode {
     // ---- groups
 
     /** Starts the main group, while the node is being constructed. */
-    public <C, R, S extends Machine<C, R>> Member<C, R, S> startMain(Program<C, R, S> program, MemberSettings settings) {
+    public <C, R, S extends Machine<C, R>> Member<C, R, S> startMain(
+            Program<C, R, S> program, MemberSettings settings) {
         var host = new Member.Host() {
             @Override
             public RaftService<Entry> addRaft(RaftOptions<Entry> options, Consumer<RaftEvent<Entry>> events) {
@@ -143,22 +144,25 @@ public final class ReplicaNode {
     private void requireUnused(String name) {
         if (name.isEmpty() || name.equals(MAIN_GROUP) || members.containsKey(name)) {
             throw new IllegalArgumentException(node.nodeId() + " is running a group \"" + name + "\": "
-                    + (members.containsKey(name) && !name.isEmpty() ? "close its replica first" : "choose another name"));
+                    + (members.containsKey(name) && !name.isEmpty()
+                            ? "close its replica first"
+                            : "choose another name"));
         }
     }
 
     private RaftOptions<Entry> options(
             String name, Optional<List<String>> founders, Program<?, ?, ?> program, MemberSettings settings) {
         var defaults = RaftOptions.Proposing.defaults();
-        var timeout = Duration.ofNanos(
-                Math.max(defaults.timeout().toNanos(), 2 * settings.raft().timing().electionTimeoutMaxNanos()));
+        var timeout = Duration.ofNanos(Math.max(
+                defaults.timeout().toNanos(), 2 * settings.raft().timing().electionTimeoutMaxNanos()));
         // Requests are forwarded instead of entries, because only the leader may stamp an entry.
         var options = RaftOptions.of(new EntryFormat(program.codecs().commands()))
                 .named(name)
                 .settings(settings.raft())
                 .proposals(new RaftOptions.Proposing(timeout, defaults.waitingMax(), false));
         if (founders.isPresent()) {
-            return options.members(founders.get().contains(node.nodeId()) ? Membership.of(founders.get()) : Membership.NONE);
+            return options.members(
+                    founders.get().contains(node.nodeId()) ? Membership.of(founders.get()) : Membership.NONE);
         }
         return ReplicaFlags.isJoining(node.arguments()) ? options.members(Membership.NONE) : options;
     }
@@ -169,7 +173,11 @@ public final class ReplicaNode {
     }
 
     private <C, R, S extends Machine<C, R>> Member<C, R, S> start(
-            String address, Member.Host host, RaftOptions<Entry> options, Program<C, R, S> program, MemberSettings settings) {
+            String address,
+            Member.Host host,
+            RaftOptions<Entry> options,
+            Program<C, R, S> program,
+            MemberSettings settings) {
         var storage = MachineStorage.open(program, machineFolder(address));
         try {
             var member = new Member<>(node, host, clock, address, options, program, storage, settings);
@@ -215,9 +223,11 @@ public final class ReplicaNode {
                 .toList();
         // A log without its machine is refused at the start, whereas a machine without its log could pass for new.
         Promise<Boolean> machine = folders.isEmpty() ? Promises.ok(true) : node.background(() -> deleteAll(folders));
-        return Promises.andThen(machine, deleted -> members.containsKey(name)
-                ? Promises.unavailable("the group \"" + name + "\" was started while it was being deleted")
-                : groups().delete(name));
+        return Promises.andThen(
+                machine,
+                deleted -> members.containsKey(name)
+                        ? Promises.unavailable("the group \"" + name + "\" was started while it was being deleted")
+                        : groups().delete(name));
     }
 
     private static boolean deleteAll(List<Path> folders) throws IOException {
@@ -263,7 +273,8 @@ public final class ReplicaNode {
         if (member == null) {
             throw new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    node.nodeId() + " has no group \"" + LogText.truncate(name) + "\": check the name, or ask another node");
+                    node.nodeId() + " has no group \"" + LogText.truncate(name)
+                            + "\": check the name, or ask another node");
         }
         return member;
     }

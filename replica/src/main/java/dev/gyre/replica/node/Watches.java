@@ -72,7 +72,8 @@ final class Watches {
     /** @param isLocal whether the client is in this node, and so cannot move to another */
     Promise<Wire> serve(Wire.Watch watch, boolean isLocal) {
         if (watch.after().isEmpty()) {
-            return engine.<Wire>readCurrent(() -> new Wire.Events(machine.summary().index(), List.of()))
+            return engine.<Wire>readCurrent(
+                            () -> new Wire.Events(machine.summary().index(), List.of()))
                     .map(Attempt::get);
         }
         if (openCount >= MAX_WAITING) {
@@ -129,7 +130,8 @@ final class Watches {
     private void expire(Poll poll, long localLogIndex) {
         // A node that has applied entries, is not a member and gets no further ones is not merely waiting to be added.
         var refusal = engine.refusal()
-                .filter(reason -> localLogIndex > 0 && localLogIndex == applier.summary().logIndex());
+                .filter(reason ->
+                        localLogIndex > 0 && localLogIndex == applier.summary().logIndex());
         if (refusal.isPresent()) {
             poll.complete(Outcome.of(new RpcError(ErrorCode.ABORT, refusal.get())));
             return;

@@ -96,9 +96,10 @@ record Backup(
 
     private void requireFits(Program<?, ?, ?> program) {
         // A program may rename its machine, or remove commands, but hardly both.
-        if (!machine.equals(program.type().getSimpleName()) && !commandsOf(program).containsAll(commands)) {
-            throw new IllegalArgumentException(
-                    "it is a backup of a " + machine + ", and this node runs a " + program.type().getSimpleName());
+        if (!machine.equals(program.type().getSimpleName())
+                && !commandsOf(program).containsAll(commands)) {
+            throw new IllegalArgumentException("it is a backup of a " + machine + ", and this node runs a "
+                    + program.type().getSimpleName());
         }
         if (version > program.version()) {
             throw new IllegalArgumentException(

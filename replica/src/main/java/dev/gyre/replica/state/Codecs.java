@@ -69,7 +69,8 @@ public record Codecs<C, R>(JavaType commandType, JavaType replyType, EntryCodec<
     }
 
     private static Stream<Class<?>> classesOf(JavaType type) {
-        var parts = Stream.concat(Stream.ofNullable(type.getContentType()), type.getBindings().getTypeParameters().stream());
+        var parts = Stream.concat(
+                Stream.ofNullable(type.getContentType()), type.getBindings().getTypeParameters().stream());
         return Stream.concat(Stream.of(type.getRawClass()), parts.flatMap(Codecs::classesOf));
     }
 }

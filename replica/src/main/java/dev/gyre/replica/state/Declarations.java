@@ -42,7 +42,8 @@ public record Declarations(int version, Optional<Role> role, Optional<Role> inne
         @Override
         protected OfClass computeValue(Class<?> type) {
             var fields = fieldsOf(type)
-                    .filter(field -> reachableFrom(field.getGenericType()).stream().anyMatch(Declarations::mayDeclare))
+                    .filter(field ->
+                            reachableFrom(field.getGenericType()).stream().anyMatch(Declarations::mayDeclare))
                     .filter(Field::trySetAccessible)
                     .toList();
             return new OfClass(ownOf(type), fields);
@@ -52,7 +53,8 @@ public record Declarations(int version, Optional<Role> role, Optional<Role> inne
     /** Returns the declarations of a command. */
     static Declarations of(Object command) {
         var known = CLASSES.get(command.getClass());
-        boolean isContainer = isJdk(command.getClass()) && !(command instanceof Comparable || command instanceof byte[]);
+        boolean isContainer =
+                isJdk(command.getClass()) && !(command instanceof Comparable || command instanceof byte[]);
         if (known.fields.isEmpty() && !isContainer) {
             return known.own;
         }
@@ -93,7 +95,8 @@ public record Declarations(int version, Optional<Role> role, Optional<Role> inne
     private static Declarations ownOf(Class<?> type) {
         int version = nearest(type, Since.class).map(Since::value).orElse(1);
         if (version < 1) {
-            throw new IllegalArgumentException(type.getName() + " has @Since(" + version + "), but versions start at 1");
+            throw new IllegalArgumentException(
+                    type.getName() + " has @Since(" + version + "), but versions start at 1");
         }
         return new Declarations(version, nearest(type, Requires.class).map(Requires::value), Optional.empty());
     }

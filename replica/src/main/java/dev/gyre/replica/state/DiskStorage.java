@@ -109,7 +109,8 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
         }
         var in = ByteBuffer.wrap(position.get().metadata());
         var attachment = in.hasRemaining() && in.get(0) == ATTACHED ? Binary.readBytes(in.position(1)) : new byte[0];
-        var ledger = ledgerFile.load(Arrays.copyOfRange(in.array(), in.position(), in.limit()), program.ledgerSettings());
+        var ledger =
+                ledgerFile.load(Arrays.copyOfRange(in.array(), in.position(), in.limit()), program.ledgerSettings());
         replicated.replace(replicated.machine(), ledger, position.get().index());
         return Optional.of(new Commit(position.get().index(), attachment));
     }

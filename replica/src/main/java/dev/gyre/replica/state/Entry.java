@@ -44,8 +44,11 @@ public record Entry(
      */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Commands(
-            SessionRequest first, boolean isOrdered, int version, List<Command> commands, @Nullable Object[] decoded)
-            implements Operation {}
+            SessionRequest first,
+            boolean isOrdered,
+            int version,
+            List<Command> commands,
+            @Nullable Object[] decoded) implements Operation {}
 
     /** Raises the active program version, and sets the session timeout. */
     public record Configure(int version, long sessionTimeoutNanos) implements Operation {}

@@ -92,7 +92,8 @@ final class EntryContext<C, R> implements Context<C, R> {
             throw new IllegalArgumentException("timer \"" + key + "\": the delay must be positive, but was " + delay);
         }
         long deadline = ledger.timeNanos() + (delay.compareTo(MAX_DELAY) < 0 ? delay : MAX_DELAY).toNanos();
-        ledger.schedule(new TimerTable.Pending(Objects.requireNonNull(key, "key"), deadline, codecs.encodeCommand(command)));
+        ledger.schedule(
+                new TimerTable.Pending(Objects.requireNonNull(key, "key"), deadline, codecs.encodeCommand(command)));
     }
 
     @Override

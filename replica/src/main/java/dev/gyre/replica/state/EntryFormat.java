@@ -165,7 +165,8 @@ public final class EntryFormat implements EntryCodec<Entry> {
             case 'L' -> new Entry.Lead(new Entry.Configure(in.getInt(), in.getLong()), in.getLong());
             case 'B' -> new Entry.Restore(Lazy.CONTROLS.decode(Binary.readBytes(in)));
             case 'R' -> new Entry.Refuse(Call.read(in), Binary.readText(in));
-            default -> throw new IllegalArgumentException("an entry has the unknown operation " + tag + ": upgrade Gyre");
+            default ->
+                throw new IllegalArgumentException("an entry has the unknown operation " + tag + ": upgrade Gyre");
         };
     }
 
@@ -176,7 +177,8 @@ public final class EntryFormat implements EntryCodec<Entry> {
             case Entry.Hash() -> new JsonOperation.Hash();
             case Entry.Close(long session) -> new JsonOperation.Close(session);
             case Entry.Configure(int version, long timeout) -> new JsonOperation.Configure(version, timeout);
-            case Entry.Commands one when one.commands().getFirst() instanceof Command.Sent(var bytes) ->
+            case Entry.Commands one
+            when one.commands().getFirst() instanceof Command.Sent(var bytes) ->
                 new JsonOperation.OneCommand(one.first(), one.version(), JsonProtocol.embed(bytes, commands));
             default -> throw new InvariantViolation("release 0.2.0 has no entry for " + operation);
         };

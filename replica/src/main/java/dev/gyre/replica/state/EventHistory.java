@@ -96,8 +96,8 @@ final class EventHistory {
 
     /** Returns the reply that ends a watch. */
     static Wire refusal(long after, String reason) {
-        return Wire.Answers.of(
-                Answer.Refused.by(ReplicaProtocol.EVENTS_DISCARDED, "cannot watch from index " + after + ": " + reason));
+        return Wire.Answers.of(Answer.Refused.by(
+                ReplicaProtocol.EVENTS_DISCARDED, "cannot watch from index " + after + ": " + reason));
     }
 
     /** Returns the index of the latest event, retained or not, or 0 if there is none. */

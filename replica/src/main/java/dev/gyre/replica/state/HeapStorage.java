@@ -88,7 +88,8 @@ final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
         codec.write(machine, bytes);
         var size = new StateSize();
         bytes.writeTo(size);
-        return new Buffered(head, bytes, OptionalLong.of(program.snapshotCodec().isEmpty() ? size.bytes() : bytes.size()));
+        return new Buffered(
+                head, bytes, OptionalLong.of(program.snapshotCodec().isEmpty() ? size.bytes() : bytes.size()));
     }
 
     private Replacement decode(InputStream in, Consumer<S> installation) throws IOException {

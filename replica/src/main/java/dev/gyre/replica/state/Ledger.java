@@ -32,7 +32,8 @@ final class Ledger {
     static final int MAX_SESSIONS = 10_000;
 
     private static final int MAX_ANSWER_BYTES = 1 << 16;
-    private static final long DEFAULT_SESSION_TIMEOUT_NANOS = Duration.ofHours(1).toNanos();
+    private static final long DEFAULT_SESSION_TIMEOUT_NANOS =
+            Duration.ofHours(1).toNanos();
 
     /** What a ledger needs that is not replicated. */
     record Settings(JsonProtocol json, long historyBytes) {}
@@ -126,7 +127,9 @@ final class Ledger {
                 out.writeLong(request.sequence());
                 out.writeLong(request.acknowledged());
                 // A replay has the same outcome, and so needs the answer only if the command has run.
-                Answer.write(result instanceof SessionOutcome.Applied<Answer>(var answer) ? answer : new Answer.Expired(), out);
+                Answer.write(
+                        result instanceof SessionOutcome.Applied<Answer>(var answer) ? answer : new Answer.Expired(),
+                        out);
             });
         }
         return outcome;

@@ -80,8 +80,8 @@ final class LedgerFile {
     /** Appends a length, a CRC-32C and the bytes, in place of whatever an unfinished commit has left. */
     private void append(byte[] bytes) throws IOException {
         try (var channel = FileChannel.open(file(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            var out = new DataOutputStream(
-                    new BufferedOutputStream(Channels.newOutputStream(channel.truncate(length).position(length))));
+            var out = new DataOutputStream(new BufferedOutputStream(
+                    Channels.newOutputStream(channel.truncate(length).position(length))));
             out.writeInt(bytes.length);
             out.writeInt(checksum(bytes));
             out.write(bytes);
@@ -113,7 +113,8 @@ final class LedgerFile {
         long end = reference.getLong();
         length = 0;
         if (folder.isEmpty() || !Files.exists(file())) {
-            throw damaged(PREFIX + generation + " is missing from " + folder.map(Path::toString).orElse("this node"));
+            throw damaged(PREFIX + generation + " is missing from "
+                    + folder.map(Path::toString).orElse("this node"));
         }
         try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file())))) {
             var ledger = LedgerFormat.decode(readRecord(in, end), settings);

@@ -77,7 +77,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         this.machine = machine;
         ledger = new Ledger(program.ledgerSettings());
         observesSessions = Stream.of(machine.getClass().getMethods())
-                .anyMatch(method -> method.getName().equals("sessionEnded") && method.getDeclaringClass() != Machine.class);
+                .anyMatch(method ->
+                        method.getName().equals("sessionEnded") && method.getDeclaringClass() != Machine.class);
     }
 
     public Summary summary() {
@@ -124,7 +125,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     private Outcome<Wire> perform(long index, long term, Entry entry, Calls<C, R> calls) {
         var counters = ledger.counters;
         if (entry.operation() instanceof Entry.Refuse refuse) {
-            counters.lastDecisionIndex = Math.max(counters.lastDecisionIndex, refuse.call().logIndex());
+            counters.lastDecisionIndex =
+                    Math.max(counters.lastDecisionIndex, refuse.call().logIndex());
             counters.refused.headSet(new Call(counters.lastDecisionIndex, 0)).clear();
             return done();
         }
@@ -200,7 +202,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         }
         long timeoutNanos = ledger.sessions().settings().idleTimeoutNanos();
         return ledger.open(session)
-                ? new Outcome.Ok<>(new Wire.Opened(session, observesSessions ? timeoutNanos / KEEP_ALIVES_PER_TIMEOUT : 0))
+                ? new Outcome.Ok<>(
+                        new Wire.Opened(session, observesSessions ? timeoutNanos / KEEP_ALIVES_PER_TIMEOUT : 0))
                 : unavailable("there is no room for another session (the limit is " + Ledger.MAX_SESSIONS
                         + "): close clients that are no longer needed");
     }
@@ -269,7 +272,11 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     private void restartIfRecovered(long logNumber) {
         var counters = ledger.counters;
         if (counters.fencingToken != 0 && counters.logNumber != logNumber) {
-            restart(counters.index, ledger.timeNanos(), ledger.timers().toList(), ledger.sessions().ids());
+            restart(
+                    counters.index,
+                    ledger.timeNanos(),
+                    ledger.timers().toList(),
+                    ledger.sessions().ids());
         }
         counters.logNumber = logNumber;
     }
@@ -326,7 +333,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
                 throw new InvariantViolation("the group has refused a command at index " + call.logIndex()
                         + " that this node has applied and stored: start this node on an empty data folder");
             }
-            failure = Optional.of(new Failure(call, "the group has refused a command that was applied here", Optional.empty()));
+            failure = Optional.of(
+                    new Failure(call, "the group has refused a command that was applied here", Optional.empty()));
         }
         return true;
     }
@@ -338,8 +346,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     }
 
     Optional<String> obstacle() {
-        return failure.map(halt -> "the state machine has halted at index " + halt.call().logIndex() + ", because "
-                + halt.description());
+        return failure.map(halt ->
+                "the state machine has halted at index " + halt.call().logIndex() + ", because " + halt.description());
     }
 
     // ---- reads
@@ -362,7 +370,11 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         }
         var text = "the query " + command.getClass().getSimpleName() + " has thrown";
         if (Long.bitCount(++failedQueries) == 1) { // clients must not be able to fill the log
-            log.warn("{}; {} queries have failed so far", text, failedQueries, result.failure().get());
+            log.warn(
+                    "{}; {} queries have failed so far",
+                    text,
+                    failedQueries,
+                    result.failure().get());
         }
         return Answer.Refused.by(ErrorCode.ABORT, text + ": " + result.failure().get());
     }

@@ -17,8 +17,9 @@ final class GuardedFuture<T extends @Nullable Object> extends CompletableFuture<
 
     private void requireMayWait() {
         if (!isDone() && wouldDeadlock.getAsBoolean()) {
-            throw new IllegalStateException("a machine, or a function that reads one, must not wait for its own replica,"
-                    + " which can do nothing until it returns. Make the call afterwards, for example in thenCompose");
+            throw new IllegalStateException(
+                    "a machine, or a function that reads one, must not wait for its own replica,"
+                            + " which can do nothing until it returns. Make the call afterwards, for example in thenCompose");
         }
     }
 

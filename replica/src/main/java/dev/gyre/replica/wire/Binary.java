@@ -36,7 +36,8 @@ public final class Binary {
             int start = size;
             size = Math.addExact(size, count);
             if (size > bytes.length) {
-                bytes = Arrays.copyOf(bytes, Math.clamp(2L * bytes.length, size, Math.max(size, Integer.MAX_VALUE - 8)));
+                bytes = Arrays.copyOf(
+                        bytes, Math.clamp(2L * bytes.length, size, Math.max(size, Integer.MAX_VALUE - 8)));
             }
             return start;
         }

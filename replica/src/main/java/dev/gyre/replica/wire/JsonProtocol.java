@@ -62,7 +62,12 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
             case ReplicaProtocol.CloseSession(long session) -> new Wire.Close(group, session);
             case ReplicaProtocol.Submit(long session, long sequence, long acknowledged, var command) ->
                 new Wire.Submit(
-                        group, session, sequence, acknowledged, false, List.of(new Command.Sent(extract(command, commands))));
+                        group,
+                        session,
+                        sequence,
+                        acknowledged,
+                        false,
+                        List.of(new Command.Sent(extract(command, commands))));
             case ReplicaProtocol.Query(var command) -> new Wire.Query(group, extract(command, commands));
             case ReplicaProtocol.Watch(var prefix, var after) -> new Wire.Watch(group, prefix, after);
             case ReplicaProtocol.ProgramVersion() -> new Wire.Probe(group);
@@ -115,9 +120,14 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
             return member.apply(translated).map(this::toWire);
         }
         if (request instanceof Wire.Submit submit && submit.group().equals(Wire.MAIN)) {
-            return eachAlone(submit, (sequence, command) -> member.apply(new ReplicaProtocol.Submit(
-                            submit.session(), sequence, submit.acknowledged(), embed(command.bytes(), commands)))
-                    .map(this::toWire));
+            return eachAlone(
+                    submit,
+                    (sequence, command) -> member.apply(new ReplicaProtocol.Submit(
+                                    submit.session(),
+                                    sequence,
+                                    submit.acknowledged(),
+                                    embed(command.bytes(), commands)))
+                            .map(this::toWire));
         }
         return Promises.unavailable("a member runs a release of Gyre before 0.3.0, which cannot serve this request");
     }
@@ -147,10 +157,12 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
             for (int i = 0; i < parts.size(); i++) {
                 switch (parts.get(i).outcome()) {
                     case Outcome.Ok<Wire>(var reply) -> answers.addAll(((Wire.Answers) reply).answers());
-                    case Outcome.Failed<Wire> failed when parts.size() == 1 -> {
+                    case Outcome.Failed<Wire> failed
+                    when parts.size() == 1 -> {
                         return Promise.of(failed);
                     }
-                    case Outcome.Failed<Wire>(var error) when error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE) ->
+                    case Outcome.Failed<Wire>(var error)
+                    when error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE) ->
                         answers.addAll(Collections.nCopies(counts.get(i), new Answer.Postponed(true)));
                     case Outcome.Failed<Wire>(var error) ->
                         answers.addAll(Collections.nCopies(

@@ -28,7 +28,9 @@ class DiscardedTopicsTest {
             for (int index = 0; index < topics.size(); index++) {
                 var topic = topics.get(index);
                 var prefix = topic.substring(0, random.nextInt(topic.length() + 1));
-                assertThat(summary.mayInclude(prefix, index)).as("%s after %d", prefix, index).isTrue();
+                assertThat(summary.mayInclude(prefix, index))
+                        .as("%s after %d", prefix, index)
+                        .isTrue();
             }
             assertThat(summary.mayInclude("", topics.size())).isFalse();
             assertThat(summary.mayInclude("z", 0)).isFalse();

@@ -49,7 +49,9 @@ class LedgerFileTest {
             case 0 -> ledger.open(ledger.counters.lastSession + 1);
             case 1 -> ledger.close(session);
             case 2 -> ledger.keepAlive(session);
-            case 3 -> ledger.advanceTo(ledger.timeNanos() + random.nextLong(Duration.ofMinutes(20).toNanos()));
+            case 3 ->
+                ledger.advanceTo(ledger.timeNanos()
+                        + random.nextLong(Duration.ofMinutes(20).toNanos()));
             case 4 -> ledger.schedule(new TimerTable.Pending("timer" + random.nextInt(100), index, bytes));
             case 5 -> ledger.cancel("timer" + random.nextInt(100));
             case 6 -> ledger.publish(new Notice(index, "topic", bytes));

@@ -33,11 +33,14 @@ class FormsTest {
 
     private static <T> void damage(CompactForm<T> form, T message, Random random) {
         var bytes = Binary.encode(message, 0, form::write);
-        assertThat(Binary.decode("a message", bytes, form::read)).usingRecursiveComparison().isEqualTo(message);
+        assertThat(Binary.decode("a message", bytes, form::read))
+                .usingRecursiveComparison()
+                .isEqualTo(message);
         for (int i = 0; i < 500; i++) {
             var damaged = Arrays.copyOf(bytes, random.nextBoolean() ? bytes.length : 1 + random.nextInt(bytes.length));
             damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();
-            var failure = catchThrowable(() -> assertThat(Binary.encode(Binary.decode("a message", damaged, form::read), 0, form::write))
+            var failure = catchThrowable(() -> assertThat(
+                            Binary.encode(Binary.decode("a message", damaged, form::read), 0, form::write))
                     .hasSizeLessThanOrEqualTo(3 * damaged.length));
             if (failure != null) {
                 assertThat(failure).isInstanceOf(IllegalArgumentException.class);
