@@ -81,7 +81,9 @@ class BundledMessagesTest {
     private List<String> groupsBundledTo(String node) {
         var groups = new ArrayList<String>();
         for (var letter : sent) {
-            if (letter.dest().equals(node) && letter.payload() instanceof RaftBeats bundle && bundle.messages() != null) {
+            if (letter.dest().equals(node)
+                    && letter.payload() instanceof RaftBeats bundle
+                    && bundle.messages() != null) {
                 bundle.messages().forEach(message -> groups.add(message.group()));
             }
         }
@@ -92,7 +94,10 @@ class BundledMessagesTest {
     void healthyGroupsReplicateWithBundlesAlone() {
         play(List.of(BundledMessagesTest::proposeInEachGroup, run -> {
             assertThat(probes.at("n2").committed.values()).allMatch(ids -> ids.size() == 1);
-            assertThat(sent).map(Letter::payload).filteredOn(RaftWire.class::isInstance).allMatch(RaftBeats.class::isInstance);
+            assertThat(sent)
+                    .map(Letter::payload)
+                    .filteredOn(RaftWire.class::isInstance)
+                    .allMatch(RaftBeats.class::isInstance);
         }));
     }
 
@@ -134,6 +139,12 @@ class BundledMessagesTest {
                 run -> contexts.get("n0")
                         .networkFor(RaftWire.class)
                         .send("n1", new RaftBeats(List.of(), null, null, null, appends)),
-                run -> assertThat(probes.at("n1").raft("g1").status().core().leadership().term()).isGreaterThanOrEqualTo(50)));
+                run -> assertThat(probes.at("n1")
+                                .raft("g1")
+                                .status()
+                                .core()
+                                .leadership()
+                                .term())
+                        .isGreaterThanOrEqualTo(50)));
     }
 }

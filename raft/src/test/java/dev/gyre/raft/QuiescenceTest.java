@@ -54,7 +54,9 @@ class QuiescenceTest {
     }
 
     private static boolean isPulse(Object message) {
-        return message instanceof RaftWire.RaftBeats pulse && pulse.beats().isEmpty() && List.of().equals(pulse.messages());
+        return message instanceof RaftWire.RaftBeats pulse
+                && pulse.beats().isEmpty()
+                && List.of().equals(pulse.messages());
     }
 
     private long elections() {

@@ -224,7 +224,8 @@ public final class Group<E> implements JoiningReplica<E> {
                 state,
                 loop.nowNanos());
         core.recordFounders();
-        core.packWith(new ProposalCodec<>(options.codec()), shared.memoryBudget().blocks());
+        core.packWith(
+                new ProposalCodec<>(options.codec()), shared.memoryBudget().blocks());
         var lacksUpTo = storage.lacksUpTo();
         if (lacksUpTo.index() > 0) {
             if (storage.knowsMembers()) {

@@ -116,7 +116,8 @@ class LogTest {
         var pool = new BlockPool(5L * BlockPool.BLOCK_BYTES);
         var first = arraysOfALogWith(pool);
 
-        assertThat(arraysOfALogWith(pool).stream().filter(first::contains).count()).isEqualTo(5);
+        assertThat(arraysOfALogWith(pool).stream().filter(first::contains).count())
+                .isEqualTo(5);
     }
 
     private static final class TextPacker implements ValuePacker<String> {

@@ -93,7 +93,10 @@ class CompactFormsTest {
     void bundledMessagesFollowTheBytesThatReleasedNodesRead() throws IOException {
         assertCarried(bundle(), "00000000 00 00 00 00000000");
         assertCarried(
-                bundle(new RaftAppendAck("g", 1, 2), new RaftReadIndex("h", 3, 4), new RaftReadIndexReply("g", 5, 6, 7)),
+                bundle(
+                        new RaftAppendAck("g", 1, 2),
+                        new RaftReadIndex("h", 3, 4),
+                        new RaftReadIndexReply("g", 5, 6, 7)),
                 "00000000 00 00 00 00000003 02 000167 #01 #02 04 000168 #03 #04 05 000167 #05 #06 #07");
     }
 
@@ -114,8 +117,10 @@ class CompactFormsTest {
 
         assertThat(received.messages())
                 .satisfiesExactly(
-                        first -> assertThat(((RaftAppend) first).entries().read(3, codec)).isEqualTo(entries),
-                        second -> assertThat(((RaftForward) second).proposals().read("n", codec)).containsExactly(proposal));
+                        first -> assertThat(((RaftAppend) first).entries().read(3, codec))
+                                .isEqualTo(entries),
+                        second -> assertThat(((RaftForward) second).proposals().read("n", codec))
+                                .containsExactly(proposal));
     }
 
     @Test
@@ -142,7 +147,10 @@ class CompactFormsTest {
                                 RaftHeartbeat.class,
                                 RaftHeartbeatAck.class,
                                 RaftBeats.class,
-                                Beat.class, RaftForward.class, RaftReadIndex.class, RaftReadIndexReply.class)
+                                Beat.class,
+                                RaftForward.class,
+                                RaftReadIndex.class,
+                                RaftReadIndexReply.class)
                         .map(type -> type.getRecordComponents().length))
                 .as("a message that has the new component must not fit its compact form")
                 .containsExactly(7, 3, 7, 3, 5, 7, 4, 3, 4);

@@ -176,12 +176,15 @@ class RaftWireTest {
     void bundledMessagesTravelAsLines() {
         var wire = new WireMessages<>("g", JSON);
         var messages = messages(JSON, PUT);
-        var bundled = messages.stream().map(message -> wire.toWire(message, 7L, null)).toList();
+        var bundled =
+                messages.stream().map(message -> wire.toWire(message, 7L, null)).toList();
         var announcement = new RaftBeats(List.of(), null, null, null, List.of());
 
         var received = (RaftBeats) overTheWire(new RaftBeats(List.of(), null, null, null, bundled));
 
-        assertThat(received.messages()).map(message -> wire.toCore("n0", "n1", message)).isEqualTo(messages);
+        assertThat(received.messages())
+                .map(message -> wire.toCore("n0", "n1", message))
+                .isEqualTo(messages);
         assertThat(overTheWire(announcement)).isEqualTo(announcement);
     }
 
