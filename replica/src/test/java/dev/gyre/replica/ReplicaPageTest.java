@@ -75,7 +75,8 @@ class ReplicaPageTest {
                 .withCommandCodec(new LargeBytes())
                 .withRaftSettings(new RaftSettings(usual.timing(), limits, usual.compaction(), usual.leaseDrift()));
         try (var replica = Replica.start(NetSettings.of("n0").dataIn(folder), spec);
-                var client = ReplicaClient.connect(Cluster.at(replica.netNode().address().toString()), spec)) {
+                var client = ReplicaClient.connect(
+                        Cluster.at(replica.netNode().address().toString()), spec)) {
             assertThat(client.submit(new byte[3 << 20]).join()).isNull();
             assertThat(replica.read(sink -> sink.bytes).join()).isEqualTo(3 << 20);
         }

@@ -41,6 +41,19 @@ class ThreadsTest {
     }
 
     @Test
+    void commandOfACallbackIsSentAlthoughTheCallbackBlocksOnSomethingElse() {
+        try (var cluster = alone();
+                var client = ReplicaClient.connect(cluster.addresses(), Bank.class)) {
+            var gate = new CompletableFuture<Bank.Reply>();
+            var outer = client.submit(Bank.deposit("a", 1)).thenApply(first -> {
+                var unused = client.submit(Bank.deposit("a", 1)).thenAccept(gate::complete);
+                return gate.join();
+            });
+            assertThat(outer.join()).isEqualTo(Bank.balanceOf(2));
+        }
+    }
+
+    @Test
     void readerThatWaitsForItsOwnReplicaFailsInsteadOfHanging() {
         try (var cluster = alone()) {
             var replica = cluster.get("n0");

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  *
  * <p>The encoding has no field names and no version. It belongs to a version of the protocol between nodes and, if
  * it {@linkplain #isForClients is for clients}, to a version of the client frames, and changes only with those.
- * Applications must therefore not use this type. Implementations are stateless.
+ * A form for nodes alone may also grow at its end, because their readers ignore trailing bytes. Applications must therefore not use this type. Implementations are stateless.
  *
  * @param <T> the record of the message
  */

@@ -3,6 +3,7 @@ package dev.gyre.raft.core;
 import dev.gyre.core.InvariantViolation;
 import java.util.List;
 import java.util.Objects;
+import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,8 +112,8 @@ final class Log<E> {
     }
 
     /** Enables {@link #packUpTo}. */
-    void packWith(ValuePacker<E> packer, BlockPool pool) {
-        packed = new PackedValues<>(packer, pool);
+    void packWith(ValuePacker<E> packer, Queue<byte[]> spares) {
+        packed = new PackedValues<>(packer, spares);
     }
 
     /** Packs the entries up to {@code index}, which must be committed, if there is a packer. */

@@ -1,8 +1,10 @@
 package dev.gyre.raft.core;
 
 import dev.gyre.core.Internal;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 
@@ -28,6 +30,9 @@ import java.util.random.RandomGenerator;
  */
 @Internal
 public final class RaftCore<E> {
+    /** The size of the arrays of packed entries, which is small enough to fill the regions of a collector well. */
+    public static final int PACKED_BLOCK_BYTES = 64 << 10;
+
     /**
      * The chunk id of a message that has none. Real ids are positive.
      *
@@ -206,8 +211,17 @@ public final class RaftCore<E> {
     }
 
     /** Makes the log keep the entries that have been output for applying as bytes, which is cheaper for the collector. */
-    public void packWith(ValuePacker<E> packer, BlockPool pool) {
-        node.replica().log().packWith(packer, pool);
+    public void packWith(ValuePacker<E> packer) {
+        packWith(packer, new ArrayDeque<>());
+    }
+
+    /**
+     * Works like {@link #packWith(ValuePacker)}, with a queue of unused arrays that other logs may share.
+     *
+     * @param spares supplies arrays of {@link #PACKED_BLOCK_BYTES}, and is offered those that a snapshot frees
+     */
+    public void packWith(ValuePacker<E> packer, Queue<byte[]> spares) {
+        node.replica().log().packWith(packer, spares);
     }
 
     /** Returns an upper estimate of the heap that the log occupies, counting each entry both decoded and encoded. */

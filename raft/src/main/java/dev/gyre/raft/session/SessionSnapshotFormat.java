@@ -43,7 +43,7 @@ final class SessionSnapshotFormat {
         to.putInt(stored.sessions.size());
         stored.sessions.forEach((id, session) -> {
             to.putLong(id).putLong(session.lastUsedNanos()).putLong(session.acknowledged());
-            to.putInt(session.answers().size());
+            to.putInt(session.answerCount());
             session.answers()
                     .forEach((sequence, answer) ->
                             to.putLong(sequence).putInt(answer.length).put(answer));
@@ -61,9 +61,7 @@ final class SessionSnapshotFormat {
     }
 
     static long size(ClientSession session) {
-        return SESSION_BYTES
-                + session.answerBytes()
-                + (long) SessionSettings.ANSWER_BYTES * session.answers().size();
+        return SESSION_BYTES + session.answerBytes() + (long) SessionSettings.ANSWER_BYTES * session.answerCount();
     }
 
     private static int crc(byte[] bytes, int length) {

@@ -1,10 +1,13 @@
 package dev.gyre.raft.shared;
 
 import dev.gyre.core.NodeContext;
-import dev.gyre.raft.core.BlockPool;
+import dev.gyre.raft.core.RaftCore;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.Queue;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
@@ -46,7 +49,7 @@ public final class LogMemoryBudget {
     private final long compactionBytes;
     private final long maxBytes;
     private long bytes;
-    private final BlockPool blocks;
+    private final Queue<byte[]> blocks;
     private final LinkedHashSet<Share> shares = new LinkedHashSet<>();
 
     /** The groups to ask next. Selecting them takes a scan of all groups, so several are selected together. */
@@ -125,7 +128,8 @@ public final class LogMemoryBudget {
     public LogMemoryBudget(long memoryBytes) {
         this.compactionBytes = memoryBytes / COMPACTION_DIVISOR;
         this.maxBytes = memoryBytes / FULL_DIVISOR;
-        this.blocks = new BlockPool(memoryBytes / SPARE_BLOCKS_DIVISOR);
+        long spares = memoryBytes / SPARE_BLOCKS_DIVISOR / RaftCore.PACKED_BLOCK_BYTES;
+        this.blocks = Collections.asLifoQueue(new LinkedBlockingDeque<>(Math.clamp(spares, 1, Integer.MAX_VALUE)));
     }
 
     /** Returns the memory that all logs use. */
@@ -133,8 +137,8 @@ public final class LogMemoryBudget {
         return bytes;
     }
 
-    /** Returns the pool of arrays in which all logs keep their applied entries. */
-    public BlockPool blocks() {
+    /** Returns the bounded queue of unused arrays, from which all logs take those for their applied entries. */
+    public Queue<byte[]> blocks() {
         return blocks;
     }
 

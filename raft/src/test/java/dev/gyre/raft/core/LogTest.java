@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.InvariantViolation;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
 class LogTest {
@@ -64,14 +67,14 @@ class LogTest {
         var random = new SplittableRandom(5);
         var log = new Log<String>(Position.START);
         var packer = new TextPacker();
-        log.packWith(packer, new BlockPool(Long.MAX_VALUE));
+        log.packWith(packer, new ArrayDeque<>());
         List<Entry<String>> model = new ArrayList<>();
         long term = 1;
         for (int step = 0; step < 3_000; step++) {
             term += random.nextInt(200) == 0 ? 1 : 0;
             for (int i = random.nextInt(8); i > 0; i--) {
                 long index = log.lastIndex() + 1;
-                var text = (index + ";").repeat(random.nextInt(random.nextInt(50) == 0 ? 4_000 : 200));
+                var text = (index + ";").repeat(random.nextInt(random.nextInt(50) == 0 ? 40_000 : 200));
                 model.add(
                         random.nextInt(30) == 0
                                 ? new Entry.NoOp<>(index, term)
@@ -94,10 +97,11 @@ class LogTest {
             }
         }
         assertThat(packer.arrays.size() * (64L << 10)).isLessThan(packer.writtenBytes);
+        assertThat(packer.longestRead).as("a value of several blocks").isGreaterThan(2 * RaftCore.PACKED_BLOCK_BYTES);
     }
 
     /** Packs a megabyte into a new log, drops it, and returns the arrays of the largest size that it has used. */
-    private static List<byte[]> arraysOfALogWith(BlockPool pool) {
+    private static List<byte[]> arraysOfALogWith(Queue<byte[]> pool) {
         var log = new Log<String>(Position.START);
         var packer = new TextPacker();
         log.packWith(packer, pool);
@@ -107,13 +111,13 @@ class LogTest {
         log.packUpTo(log.lastIndex());
         log.dropUpTo(log.lastIndex());
         return packer.arrays.stream()
-                .filter(array -> array.length == BlockPool.BLOCK_BYTES)
+                .filter(array -> array.length == RaftCore.PACKED_BLOCK_BYTES)
                 .toList();
     }
 
     @Test
     void logsReuseEachOthersArraysUpToTheLimitOfTheirPool() {
-        var pool = new BlockPool(5L * BlockPool.BLOCK_BYTES);
+        var pool = new LinkedBlockingQueue<byte[]>(5);
         var first = arraysOfALogWith(pool);
 
         assertThat(arraysOfALogWith(pool).stream().filter(first::contains).count())
@@ -123,6 +127,7 @@ class LogTest {
     private static final class TextPacker implements ValuePacker<String> {
         final Set<byte[]> arrays = Collections.newSetFromMap(new IdentityHashMap<>());
         long writtenBytes;
+        int longestRead;
 
         @Override
         public int sizeBytes(String value) {
@@ -139,6 +144,7 @@ class LogTest {
 
         @Override
         public String read(ByteBuffer from) {
+            longestRead = Math.max(longestRead, from.remaining());
             return StandardCharsets.US_ASCII.decode(from).toString();
         }
     }

@@ -28,10 +28,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class Session {
     /** Enough to keep the network, the disk and the machine busy. Further commands share the next request. */
-    private static final int MAX_REQUESTS = Integer.getInteger("tune.requests", 4);
+    private static final int MAX_REQUESTS = 4;
 
     /** A request of this size does not delay heartbeats for long. A larger command is sent alone. */
-    private static final int MAX_REQUEST_BYTES = Integer.getInteger("tune.bytes", 256 << 10);
+    private static final int MAX_REQUEST_BYTES = 256 << 10;
 
     private static final Command GIVEN_UP = new Command.Withheld(ErrorCode.ABORT.value(), "the client has given it up");
 

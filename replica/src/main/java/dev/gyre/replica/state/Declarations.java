@@ -36,7 +36,7 @@ public record Declarations(int version, Optional<Role> role, Optional<Role> inne
      *
      * @param fields its fields that may lead to an annotated value. Most commands have none.
      */
-    private record OfClass(Declarations own, List<Field> fields) {}
+    private record OfClass(Declarations own, List<Field> fields, boolean isJdk) {}
 
     private static final ClassValue<OfClass> CLASSES = new ClassValue<>() {
         @Override
@@ -46,15 +46,14 @@ public record Declarations(int version, Optional<Role> role, Optional<Role> inne
                             reachableFrom(field.getGenericType()).stream().anyMatch(Declarations::mayDeclare))
                     .filter(Field::trySetAccessible)
                     .toList();
-            return new OfClass(ownOf(type), fields);
+            return new OfClass(ownOf(type), fields, isJdk(type));
         }
     };
 
     /** Returns the declarations of a command. */
     static Declarations of(Object command) {
         var known = CLASSES.get(command.getClass());
-        boolean isContainer =
-                isJdk(command.getClass()) && !(command instanceof Comparable || command instanceof byte[]);
+        boolean isContainer = known.isJdk && !(command instanceof Comparable || command instanceof byte[]);
         if (known.fields.isEmpty() && !isContainer) {
             return known.own;
         }

@@ -13,12 +13,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A thread for each would cost more than the command itself. So one virtual thread runs them in order for as long as
  * that goes quickly. If a callback blocks, every completion that is waiting gets a thread of its own. If it merely
  * computes for long, a further thread takes over the queue.
+ *
+ * <p>Callbacks often submit further commands. Those are held back until the thread has run out of completions, so that
+ * the commands that were answered together are followed by one request, and not by a short one and then the rest.
  */
 final class Completions {
     /** How long completions wait behind a callback that neither returns nor is seen to block. */
     private static final Duration PATIENCE = Duration.ofMillis(5);
 
+    /** The completions after which held requests leave anyway, so that the replicas work while this thread does. */
+    private static final int MAX_HELD = 256;
+
     private final Transport transport;
+    private final Runnable releaseRequests;
     private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();
 
     /** The thread that is responsible for the queue, if there is one. */
@@ -28,8 +35,15 @@ final class Completions {
     private boolean isStartScheduled;
     private boolean isWatching;
 
-    Completions(Transport transport) {
+    /** @param releaseRequests sends the requests that have been held back. It runs on any thread. */
+    Completions(Transport transport, Runnable releaseRequests) {
         this.transport = transport;
+        this.releaseRequests = releaseRequests;
+    }
+
+    /** Returns whether the calling thread may hold back a request, which is then released within {@link #PATIENCE}. */
+    boolean holdsRequests() {
+        return Thread.currentThread().equals(runner.get());
     }
 
     /** Adds a completion, on the transport's thread. Those of one turn are handed over together. */
@@ -49,16 +63,18 @@ final class Completions {
         if (current != null && current.getState() != Thread.State.RUNNABLE && current.getState() != Thread.State.NEW) {
             runner.compareAndSet(current, null);
             runEachAlone();
+            releaseRequests.run();
         } else if ((current == null || isOverdue) && !queue.isEmpty()) {
             var next = Thread.ofVirtual().name("gyre-completions").unstarted(this::run);
             runner.set(next);
             next.start();
         }
-        if (!isWatching && !queue.isEmpty()) {
+        if (!isWatching && (runner.get() != null || !queue.isEmpty())) {
             isWatching = true;
             var head = queue.peek();
             transport.after(PATIENCE, () -> {
                 isWatching = false;
+                releaseRequests.run();
                 start(head != null && head.equals(queue.peek()));
             });
         }
@@ -66,14 +82,19 @@ final class Completions {
 
     private void run() {
         var self = Thread.currentThread();
+        int count = 0;
         while (self.equals(runner.get())) {
             var completion = queue.poll();
             if (completion != null) {
                 completion.run();
+                if (++count % MAX_HELD == 0) {
+                    releaseRequests.run();
+                }
             } else if (!runner.compareAndSet(self, null) || queue.isEmpty() || !runner.compareAndSet(null, self)) {
-                return;
+                break;
             }
         }
+        releaseRequests.run();
     }
 
     /** Starts a thread for each waiting completion. Any thread may call this. */

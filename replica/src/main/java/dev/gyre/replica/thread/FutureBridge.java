@@ -33,6 +33,7 @@ public final class FutureBridge {
 
     private final Executor loop;
     private final BooleanSupplier wouldDeadlock;
+    private final Runnable beforeWaiting = this::prepareToWait;
     private final Completions completions;
     private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isTakeScheduled = new AtomicBoolean();
@@ -47,12 +48,12 @@ public final class FutureBridge {
     public FutureBridge(Executor loop, Transport transport, BooleanSupplier wouldDeadlock) {
         this.loop = loop;
         this.wouldDeadlock = wouldDeadlock;
-        completions = new Completions(transport);
+        completions = new Completions(transport, this::wake);
     }
 
     /** Starts a request, and returns a future that completes with its value or, exceptionally, with its error. */
     public <T> CompletableFuture<T> call(Supplier<Promise<T>> request) {
-        var future = new GuardedFuture<T>(wouldDeadlock);
+        var future = new GuardedFuture<T>(beforeWaiting);
         start(future, () -> {
             try {
                 request.get().whenDone(outcome -> finish(future, () -> complete(future, outcome)));
@@ -73,7 +74,7 @@ public final class FutureBridge {
     /** A command that runs twice: on the one thread to be submitted, and on another to be completed. */
     private final class Bridged<R> extends Submission implements Runnable {
         private final ClientCore<?, R> client;
-        private final CompletableFuture<R> future = new GuardedFuture<>(wouldDeadlock);
+        private final CompletableFuture<R> future = new GuardedFuture<>(beforeWaiting);
         private @Nullable Outcome<Answer.Applied> outcome;
 
         Bridged(ClientCore<?, R> client, byte[] command, Duration timeout) {
@@ -129,9 +130,25 @@ public final class FutureBridge {
     /** Runs an action on the one thread, unless that has ended. */
     public void execute(Runnable action) {
         requests.add(action);
-        if (!isTakeScheduled.get() && !isTakeScheduled.getAndSet(true)) {
+        if (!completions.holdsRequests()) {
+            wake();
+        }
+    }
+
+    private void wake() {
+        if (!isTakeScheduled.get() && !requests.isEmpty() && !isTakeScheduled.getAndSet(true)) {
             loop.execute(this::take);
         }
+    }
+
+    /** Runs before a thread waits for a future. */
+    private void prepareToWait() {
+        if (wouldDeadlock.getAsBoolean()) {
+            throw new IllegalStateException(
+                    "a machine, or a function that reads one, must not wait for its own replica,"
+                            + " which can do nothing until it returns. Make the call afterwards, for example in thenCompose");
+        }
+        wake();
     }
 
     /** Takes a bounded number of requests, so that fast senders cannot keep the one thread from its other work. */
@@ -146,9 +163,7 @@ public final class FutureBridge {
                 request.run();
             }
         } finally {
-            if (!requests.isEmpty() && !isTakeScheduled.getAndSet(true)) {
-                loop.execute(this::take);
-            }
+            wake();
         }
     }
 

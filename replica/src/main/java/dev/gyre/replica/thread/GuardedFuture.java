@@ -4,45 +4,42 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A future that refuses to be waited for by the very thread that would have to complete it. */
+/** A future that runs an action before a thread waits for it. The action throws if the wait would never end. */
 final class GuardedFuture<T extends @Nullable Object> extends CompletableFuture<T> {
-    private final BooleanSupplier wouldDeadlock;
+    private final Runnable beforeWaiting;
 
-    GuardedFuture(BooleanSupplier wouldDeadlock) {
-        this.wouldDeadlock = wouldDeadlock;
+    GuardedFuture(Runnable beforeWaiting) {
+        this.beforeWaiting = beforeWaiting;
     }
 
-    private void requireMayWait() {
-        if (!isDone() && wouldDeadlock.getAsBoolean()) {
-            throw new IllegalStateException(
-                    "a machine, or a function that reads one, must not wait for its own replica,"
-                            + " which can do nothing until it returns. Make the call afterwards, for example in thenCompose");
+    private void prepareToWait() {
+        if (!isDone()) {
+            beforeWaiting.run();
         }
     }
 
     @Override
     public T join() {
-        requireMayWait();
+        prepareToWait();
         return super.join();
     }
 
     @Override
     public T get() throws InterruptedException, ExecutionException {
-        requireMayWait();
+        prepareToWait();
         return super.get();
     }
 
     @Override
     public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
-        requireMayWait();
+        prepareToWait();
         return super.get(timeout, unit);
     }
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-        return new GuardedFuture<>(wouldDeadlock);
+        return new GuardedFuture<>(beforeWaiting);
     }
 }
