@@ -17,8 +17,7 @@ import java.util.Optional;
 /**
  * The command line that administers any {@code Replica} or {@link dev.gyre.raft.replicated.ReplicatedNode}. The script
  * {@code raft-admin} runs it with the standard commands {@code status}, {@code members}, {@code add-node},
- * {@code remove-node}, {@code transfer}, {@code drain}, {@code undrain}, {@code backup}, {@code restore} and
- * {@code refuse}. All but the last three also work with a service that has a
+ * {@code remove-node}, {@code transfer}, {@code drain}, {@code undrain}, {@code backup}, {@code restore}, {@code import} and {@code refuse}. All but the last four also work with a service that has a
  * {@link dev.gyre.raft.replicated.GroupAdmin}. A service can add commands of its own, which share the flags for
  * addresses, credentials and timeouts:
  *
@@ -95,8 +94,11 @@ public final class AdminCli {
     private static final Command REFUSE = new Command(
             "refuse INDEX", "skip the command on which a Replica's machine has halted", AdminCommands::refuse, false);
 
+    private static final Command IMPORT = new Command(
+            "import FILE", "restore the backup of a group with another name", AdminCommands::importBackup, false);
+
     /** The standard commands whose names a service may use for commands of its own. */
-    private static final List<Command> REPLACEABLE = List.of(DRAIN, UNDRAIN, REFUSE);
+    private static final List<Command> REPLACEABLE = List.of(DRAIN, UNDRAIN, IMPORT, REFUSE);
 
     private static final List<Command> STANDARD = List.of(
             new Command(
@@ -120,6 +122,7 @@ public final class AdminCli {
                     "replace the whole state on all members with a backup",
                     AdminCommands::restore,
                     false),
+            IMPORT,
             REFUSE);
 
     private final String name;
@@ -152,7 +155,7 @@ public final class AdminCli {
     }
 
     /**
-     * Returns this command line with one more command. One named {@code drain}, {@code undrain} or {@code refuse}
+     * Returns this command line with one more command. One named {@code drain}, {@code undrain}, {@code import} or {@code refuse}
      * replaces the standard command of that name.
      *
      * @param usage the name and the operands, with optional ones in brackets, such as {@code put KEY [VALUE]}

@@ -211,10 +211,19 @@ public final class AdminClient implements AutoCloseable {
      * running when the restore begins.
      *
      * @return the index of the log entry at which the state was replaced
-     * @throws IOException if the file cannot be read, is damaged, or is not a backup
+     * @throws IOException if the file cannot be read, is damaged, is not a backup, or is that of a group with another name
      */
     public long restore(Path file, Progress progress) throws IOException {
-        return transfer(progress).restore(file);
+        return transfer(progress).restore(file, false);
+    }
+
+    /**
+     * Works like {@link #restore}, but also accepts the backup of a group with another name.
+     *
+     * @since 0.3.0
+     */
+    public long importBackup(Path file, Progress progress) throws IOException {
+        return transfer(progress).restore(file, true);
     }
 
     private BackupTransfer transfer(Progress progress) {

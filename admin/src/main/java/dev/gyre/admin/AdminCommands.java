@@ -147,6 +147,14 @@ final class AdminCommands {
         }
     }
 
+    static void importBackup(Invocation run) throws IOException {
+        try (var admin = run.admin(run.cluster());
+                var progress = new ProgressLines(run.err(), "importing")) {
+            long index = admin.importBackup(Path.of(run.operands().getFirst()), progress);
+            run.out().println("imported at index " + index);
+        }
+    }
+
     static void refuse(Invocation run) {
         var operand = run.operands().getFirst();
         if (!operand.matches("[0-9]{1,18}")) {

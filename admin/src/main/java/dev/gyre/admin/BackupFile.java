@@ -31,16 +31,16 @@ import java.util.regex.Pattern;
  *
  * <p>The backup of a {@code ReplicatedNode} is the state's JSON object with one more field at its end, {@code
  * "@sha256"}, which is the digest of the object without that field. A file without the field is accepted if it is one
- * complete JSON object. The backup of a {@code Replica} is binary. It begins with {@code gyre-}, and is followed by a
- * line {@code @sha256:} with the digest.
+ * complete JSON object. The backup of a {@code Replica} is binary. It begins with {@code gyre-}, and is followed by the lines {@code @group:} with the name of its group, and {@code @sha256:} with the digest.
  */
 public final class BackupFile {
-    private static final Pattern JSON_TRAILER = Pattern.compile(",\"@sha256\":\"([^\"]*)\"}\\s*\\z");
-    private static final Pattern BINARY_TRAILER = Pattern.compile("\n@sha256:(\\p{XDigit}{64})\\s*\\z");
+    private static final Pattern JSON_TRAILER = Pattern.compile(",\"@sha256\":\"(?<sum>[^\"]*)\"}\\s*\\z");
+    private static final Pattern BINARY_TRAILER =
+            Pattern.compile("\n@group:(?<group>[\\w-]*)\n@sha256:(?<sum>\\p{XDigit}{64})\\s*\\z");
     private static final String BINARY_PREFIX = "gyre-";
 
-    /** A trailer has up to 79 bytes; an editor or a transfer may have added line ends. */
-    private static final int TRAILER_SEARCH_BYTES = 128;
+    /** A trailer has up to 146 bytes; an editor or a transfer may have added line ends. */
+    private static final int TRAILER_SEARCH_BYTES = 192;
 
     private static final int BUFFER_BYTES = 1 << 20;
 
@@ -61,9 +61,12 @@ public final class BackupFile {
         /** Whether the trailer has replaced the last byte, which is the brace that closes a JSON object. */
         private final boolean lacksBrace;
 
+        private final String group;
+
         private final String sha256;
 
-        private Content(FileChannel channel, long size, boolean lacksBrace) throws IOException {
+        private Content(FileChannel channel, long size, boolean lacksBrace, String group) throws IOException {
+            this.group = group;
             this.channel = channel;
             this.size = size;
             this.lacksBrace = lacksBrace;
@@ -76,6 +79,11 @@ public final class BackupFile {
 
         long size() {
             return size;
+        }
+
+        /** Returns the name of the further group of which it is a backup, or the empty string. */
+        String group() {
+            return group;
         }
 
         String sha256() {
@@ -106,10 +114,10 @@ public final class BackupFile {
      * @throws IOException if the file cannot be written, in which case an existing file is unchanged
      */
     public static void write(Path file, byte[] state) throws IOException {
-        write(file, out -> out.write(state));
+        write(file, "", out -> out.write(state));
     }
 
-    static void write(Path file, Source source) throws IOException {
+    static void write(Path file, String group, Source source) throws IOException {
         var folder = folderOf(file);
         var unfinished = Files.createTempFile(folder, file.getFileName() + ".", ".part");
         try {
@@ -119,7 +127,7 @@ public final class BackupFile {
                 source.writeTo(new DigestOutputStream(out, digest));
                 var sha256 = HexFormat.of().formatHex(digest.digest());
                 if (isBinary(channel)) {
-                    out.write(("\n@sha256:" + sha256 + "\n").getBytes(UTF_8));
+                    out.write(("\n@group:" + group + "\n@sha256:" + sha256 + "\n").getBytes(UTF_8));
                 } else {
                     channel.position(channel.size() - 1);
                     out.write((",\"@sha256\":\"" + sha256 + "\"}\n").getBytes(UTF_8));
@@ -182,10 +190,14 @@ public final class BackupFile {
                 throw new IOException(file + " is truncated: it does not end with its checksum");
             }
             requireOneObject(file);
-            return new Content(channel, channel.size(), false);
+            return new Content(channel, channel.size(), false, "");
         }
-        var content = new Content(channel, from + trailer.start() + (isBinary ? 0 : 1), !isBinary);
-        if (!content.sha256().equals(trailer.group(1))) {
+        var content = new Content(
+                channel,
+                from + trailer.start() + (isBinary ? 0 : 1),
+                !isBinary,
+                isBinary ? trailer.group("group") : "");
+        if (!content.sha256().equals(trailer.group("sum"))) {
             throw new IOException(file + " is damaged: its content does not match its checksum."
                     + (isBinary
                             ? " It is a binary file, which an editor or a transfer as text may have changed"
@@ -225,7 +237,8 @@ public final class BackupFile {
         try (var parser = json.createParser(new InputStreamReader(Files.newInputStream(file), UTF_8))) {
             if (parser.nextToken() != JsonToken.START_OBJECT
                     || parser.skipChildren().nextToken() != null) {
-                throw new IOException(file + " is not a backup: it does not consist of one JSON object");
+                throw new IOException(
+                        file + " is not a backup: it has neither the header of a Replica's nor one JSON object");
             }
         } catch (JsonProcessingException e) {
             throw new IOException(file + " is truncated, or is not a backup: it is not complete JSON", e);

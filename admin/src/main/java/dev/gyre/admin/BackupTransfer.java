@@ -34,7 +34,7 @@ final class BackupTransfer {
         var unused = BackupFile.folderOf(file);
         for (int attempt = 1; ; attempt++) {
             try {
-                BackupFile.write(file, this::download);
+                BackupFile.write(file, requests.group(), this::download);
                 return;
             } catch (RpcError e) {
                 boolean isNodeLost = !e.isDefinite() || e.code().equals(ErrorCode.PRECONDITION_FAILED);
@@ -63,15 +63,24 @@ final class BackupTransfer {
     }
 
     /** Returns the index of the log entry at which the state was replaced. */
-    long restore(Path file) throws IOException {
+    long restore(Path file, boolean acceptsOtherGroup) throws IOException {
         long id;
         try (var content = BackupFile.open(file)) {
+            if (!acceptsOtherGroup && !content.group().equals(requests.group())) {
+                throw new IOException(file + " is a backup of " + describe(content.group()) + ", and not of "
+                        + describe(requests.group())
+                        + ". Correct --group, or use \"import\" to copy it into this group");
+            }
             id = upload(content);
         } catch (RpcError e) {
             throw Requests.asDefinite(e); // whatever became of the last part, only a commit changes the state
         }
         var commit = new GroupRequest.ForGroup(requests.group(), new Admin.RestoreCommit(id));
         return ((Admin.RestoreOk) ((GroupRequest.ForGroupOk) repeat(commit, wholeStateTimeout)).reply()).index();
+    }
+
+    private static String describe(String group) {
+        return group.isEmpty() ? "the main group" : "the group \"" + group + "\"";
     }
 
     private long upload(BackupFile.Content content) throws IOException {

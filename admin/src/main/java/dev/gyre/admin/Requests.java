@@ -31,7 +31,7 @@ final class Requests implements AutoCloseable {
 
     /** Returns the name of the group as a {@link GroupRequest} has it. */
     String group() {
-        return cluster.group().orElse("");
+        return cluster.group().filter(name -> !name.equals("raft")).orElse("");
     }
 
     /** Returns the status of the first node that answers. */

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -136,7 +137,7 @@ class BundledMessagesTest {
                 new RaftAppend("g0", 1, Position.START, 0, entries, null, null),
                 new RaftAppend("g1", 50, Position.START, 0, none, null, null));
         play(List.of(
-                run -> contexts.get("n0")
+                run -> Objects.requireNonNull(contexts.get("n0"))
                         .networkFor(RaftWire.class)
                         .send("n1", new RaftBeats(List.of(), null, null, null, appends)),
                 run -> assertThat(probes.at("n1")

@@ -93,12 +93,13 @@ public final class NodeClient<C, R> {
      */
     public Promise<Long> watch(String prefix, long after, Predicate<? super Published<R>> listener) {
         var ended = new Promise<Long>();
-        poll(prefix, after, listener, ended);
+        poll(prefix, after, 0, listener, ended);
         return ended;
     }
 
-    private void poll(String prefix, long after, Predicate<? super Published<R>> listener, Promise<Long> ended) {
-        core.poll(prefix, after).page().whenDone(outcome -> {
+    private void poll(
+            String prefix, long after, long identity, Predicate<? super Published<R>> listener, Promise<Long> ended) {
+        core.poll(prefix, after, identity).page().whenDone(outcome -> {
             if (!(outcome instanceof Outcome.Ok<ClientCore.Page<R>>(var page))) {
                 ended.complete(outcome.map(ClientCore.Page::index));
                 return;
@@ -109,7 +110,7 @@ public final class NodeClient<C, R> {
                     return;
                 }
             }
-            poll(prefix, page.index(), listener, ended);
+            poll(prefix, page.index(), page.identity(), listener, ended);
         });
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
@@ -63,7 +64,7 @@ class MistakeTest {
     }
 
     @Test
-    void timerThatThrowsIsDropped() {
+    void timerThatThrowsIsDroppedAndReported() {
         Script.NODES.forEach(node -> rejected.put(node, "bad"));
         simulate(script -> {
             var client = script.client(SPEC);
@@ -72,6 +73,26 @@ class MistakeTest {
             script.pause(Duration.ofSeconds(3));
             script.expect(() -> client.query(new Registry.Get("a")), NONE);
             script.expect(() -> client.query(new Registry.Get("b")), Optional.of("good"));
+            script.get(
+                    () -> script.operator(Wire.MAIN).problems("n1"),
+                    problems ->
+                            assertThat(problems).singleElement().asString().contains("no effect", "the timer \"a\""));
+        });
+    }
+
+    @Test
+    void singletonMachineIsRolledBackToo() {
+        ServiceFactory<ReplicaProtocol, Runnable> replicas = node -> {
+            var bean = new Registry();
+            return new ReplicaService<>(
+                    node, ReplicaSpec.of(Registry.class, () -> bean).withRollback(true));
+        };
+        Script.run(1, replicas, script -> {
+            var client = script.client(SPEC);
+            for (var key : List.of("a", "b")) {
+                script.expectError(() -> client.submit(new Registry.PutAndThrow(key)), "a mistake in the machine");
+                script.expect(() -> client.submit(new Registry.Remove(key)), NONE);
+            }
         });
     }
 

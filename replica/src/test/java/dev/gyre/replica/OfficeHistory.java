@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -20,8 +19,8 @@ final class OfficeHistory {
     private record Holding(long token, long fromNanos, long untilNanos) {}
 
     private final NavigableMap<Long, Office.Counted> applied = new TreeMap<>();
-    private final SortedMap<Integer, Long> indexesById = new TreeMap<>();
-    private final SortedMap<Long, List<Long>> tokensByTerm = new TreeMap<>();
+    private final NavigableMap<Integer, Long> indexesById = new TreeMap<>();
+    private final NavigableMap<Long, List<Long>> tokensByTerm = new TreeMap<>();
     private final List<Holding> holdings = new ArrayList<>();
 
     /** The highest index that a client has seen. */

@@ -19,7 +19,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -59,7 +61,11 @@ class OperationTest {
 
             assertThat(admin(cluster, "restore", file.toString()))
                     .startsWith("1")
+                    .contains("a backup of the group \"names\", and not of the main group");
+            assertThat(admin(cluster, "import", file.toString()))
+                    .startsWith("1")
                     .contains("a backup of a Registry");
+            assertThat(admin(cluster, "status")).doesNotContain("a restore is in progress");
             assertThat(admin(cluster, "restore", file.toString(), "--group", "names"))
                     .startsWith("0");
             assertThat(groups)
@@ -72,10 +78,52 @@ class OperationTest {
             assertThatThrownBy(() -> node.deleteGroup("names").join()).hasMessageContaining("close its replica first");
             groups.getFirst().close();
             assertThat(node.storedGroups().join()).containsExactly("names");
+            assertThat(node.problems().join()).anyMatch(problem -> problem.contains("is not running there"));
             assertThat(node.deleteGroup("names").join()).isTrue();
             assertThat(node.storedGroups().join()).isEmpty();
             assertThat(client.query(new Registry.Get("a")).join()).contains(large);
             assertThat(node.submit(Bank.deposit("a", 1)).join()).isEqualTo(Bank.balanceOf(2));
+        }
+    }
+
+    @Test
+    void watchEndsWhenItsGroupIsCreatedAnew() {
+        try (var cluster = new NetCluster<Bank.Command, Bank.Reply, Bank>(folder, 1);
+                var client =
+                        ReplicaClient.connect(Cluster.at(cluster.addresses()).withGroup("names"), Registry.SPEC)) {
+            var node = cluster.start("n0", BANK);
+            var first = node.addGroup("names", Registry.SPEC);
+            var events = new CopyOnWriteArrayList<String>();
+            var watch = client.watch("", 0, published -> events.add(published.topic()));
+            first.submit(new Registry.Put("old", "value")).join();
+            NetCluster.await().until(() -> watch.index() > 0);
+
+            first.close();
+            node.deleteGroup("names").join();
+            var second = node.addGroup("names", Registry.SPEC);
+            IntStream.range(0, 5)
+                    .forEach(
+                            i -> second.submit(new Registry.Put("new", "value")).join());
+
+            assertThat(NetCluster.errorOf(watch.ended()).code()).isEqualTo(ReplicaProtocol.EVENTS_DISCARDED);
+            assertThat(events).containsExactly("old");
+        }
+    }
+
+    @Test
+    void groupThatIsMisspeltOrLacksAMajorityIsNamed() {
+        try (var cluster = NetCluster.start(folder, BANK)) {
+            var node = cluster.get("n0");
+            node.addGroup("names", Registry.SPEC);
+            assertThat(node.problems().join())
+                    .anyMatch(problem -> problem.startsWith("group names: n0 knows no leader"));
+
+            var misspelt = Cluster.at(cluster.addresses()).withGroup("nmes").withTimeout(Duration.ofSeconds(2));
+            try (var client = ReplicaClient.connect(misspelt, Registry.SPEC)) {
+                NetCluster.await()
+                        .untilAsserted(() -> assertThat(NetCluster.errorOf(client.submit(new Registry.Remove("a"))))
+                                .hasMessageContaining("has no group \"nmes\""));
+            }
         }
     }
 

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.core.Position;
+import dev.gyre.raft.replicated.Growth;
 import dev.gyre.replica.Context;
 import dev.gyre.replica.DiskMachine;
 import dev.gyre.replica.ReplicaSpec;
@@ -20,6 +22,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A replicated key-value store in SQLite. It needs {@code org.xerial:sqlite-jdbc} at run time, and {@link SqliteServer}
@@ -110,6 +113,23 @@ public final class SqliteStore implements DiskMachine<SqliteStore.Command, Sqlit
         return command instanceof Get;
     }
 
+    @Override
+    public Growth growthOf(Command command) {
+        return command instanceof Delete ? Growth.NONE : Growth.POSSIBLE;
+    }
+
+    /** Counts the pages that are in use, because the file does not shrink when rows are deleted. */
+    @Override
+    public OptionalLong sizeBytes() throws IOException {
+        return checked(() -> {
+            try (var select = database.prepareStatement("SELECT (page_count - freelist_count) * page_size"
+                            + " FROM pragma_page_count, pragma_freelist_count, pragma_page_size");
+                    var rows = select.executeQuery()) {
+                return rows.next() ? OptionalLong.of(rows.getLong(1)) : OptionalLong.empty();
+            }
+        });
+    }
+
     /** Returns the value of a key. */
     public Optional<String> get(String key) {
         return unchecked(() -> {
@@ -147,7 +167,7 @@ public final class SqliteStore implements DiskMachine<SqliteStore.Command, Sqlit
         try {
             sum = Long.toString(Math.incrementExact(Long.parseLong(get(key).orElse("0"))));
         } catch (NumberFormatException | ArithmeticException e) {
-            // Any other exception would stop every replica.
+            // Any other exception would cost a rollback.
             throw new RpcError(ErrorCode.PRECONDITION_FAILED, key + " holds no number that can be incremented");
         }
         put(key, sum);

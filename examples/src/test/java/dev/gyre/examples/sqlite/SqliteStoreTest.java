@@ -1,10 +1,13 @@
 package dev.gyre.examples.sqlite;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.host.LocalHost;
+import dev.gyre.core.host.LocalSettings;
 import dev.gyre.core.simulation.AdminKind;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
@@ -13,6 +16,7 @@ import dev.gyre.examples.sqlite.SqliteStore.Command;
 import dev.gyre.examples.sqlite.SqliteStore.Value;
 import dev.gyre.net.NetSettings;
 import dev.gyre.raft.core.Compaction;
+import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.replica.Context;
 import dev.gyre.replica.DiskMachine;
@@ -38,6 +42,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,6 +110,21 @@ class SqliteStoreTest {
             }
         });
         assertThat(restored).as("restored checkpoints").hasPositiveValue();
+    }
+
+    @Test
+    void fullStoreAcceptsWritesAgainAfterADelete(@TempDir Path folder) {
+        try (var host = LocalHost.of(1, LocalSettings.defaults().dataIn(folder));
+                var store = Replica.start(host, "n0", SqliteStore.SPEC.withQuota(100_000))) {
+            var patience = Awaitility.await().atMost(Duration.ofMinutes(1));
+            store.submit(new SqliteStore.Put("large", "x".repeat(200_000))).join();
+            patience.until(() -> store.problems().join().toString().contains("exceeds the quota"));
+            assertThatThrownBy(() -> store.submit(INCREMENT).join()).hasMessageContaining("quota");
+
+            store.submit(new SqliteStore.Delete("large")).join();
+            patience.until(() -> store.problems().join().isEmpty());
+            assertThat(store.submit(INCREMENT).join().text()).contains("1");
+        }
     }
 
     /** Starts a node on real files. Closing its previous store discards the open transaction, as a crash does. */

@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -226,9 +227,8 @@ class CompactBodyTest {
     @Test
     void futuresCompleteOnTheEventLoop() throws InterruptedException, ExecutionException {
         var loop = client.eventLoop();
-        var completing =
-                loop.submit(() -> client.call(new Fill(1), TIMEOUT).thenApply(outcome -> Thread.currentThread()));
-        assertThat(completing.get().get())
-                .isSameAs(loop.submit(Thread::currentThread).get());
+        var completing = CompletableFuture.supplyAsync(() -> client, loop)
+                .thenCompose(same -> same.call(new Fill(1), TIMEOUT).thenApply(outcome -> Thread.currentThread()));
+        assertThat(completing.get()).isSameAs(loop.submit(Thread::currentThread).get());
     }
 }

@@ -30,6 +30,7 @@ public final class Attempt<T extends @Nullable Object> {
         }
     }
 
+    @SuppressWarnings("TypeParameterUnusedInFormals") // It never returns.
     private static <T> T rethrow(Throwable failure) {
         switch (failure) {
             case RuntimeException unchecked -> throw unchecked;

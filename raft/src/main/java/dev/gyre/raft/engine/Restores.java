@@ -130,11 +130,20 @@ final class Restores {
                     var done = view.lastRestore().filter(last -> last.restore() == id);
                     return done.isPresent()
                             ? Promises.ok(done.get())
-                            : andThen(
-                                    checkEverywhere(id, view.upload(id).size()),
-                                    checked -> propose(new Control.Commit(id)));
+                            : andThen(abandonIfRefused(view.upload(id)), checked -> propose(new Control.Commit(id)));
                 })
                 .map(Control.Result::index);
+    }
+
+    /** Checks an upload at all members, and discards it if it is complete and yet cannot be restored. */
+    private Promise<Boolean> abandonIfRefused(Upload upload) {
+        return checkEverywhere(upload.id(), upload.size())
+                .then(outcome -> outcome instanceof Outcome.Failed<Boolean>(var error)
+                                && error.code().equals(ErrorCode.PRECONDITION_FAILED)
+                                && upload.received() == upload.size()
+                        ? propose(new Control.Abandon(upload.id(), upload.size()))
+                                .then(abandoned -> Promise.of(outcome))
+                        : Promise.of(outcome));
     }
 
     /** Checks whether this node could apply a restore. */

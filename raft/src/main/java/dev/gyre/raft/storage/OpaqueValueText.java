@@ -4,6 +4,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Formats bytes of an unknown encoding as one short line that is safe to print on a terminal. */
 final class OpaqueValueText {
@@ -12,11 +15,13 @@ final class OpaqueValueText {
 
     private static final int MAX_HEX_BYTES = 16;
 
+    /** Text within binary data, such as the commands of a replica. Random bytes rarely have so long a run. */
+    private static final Pattern EMBEDDED_TEXT = Pattern.compile("[ -~]{12,}");
+
     private OpaqueValueText() {}
 
     /**
-     * Returns the bytes as text if they are printable UTF-8, and otherwise their number and the first few in
-     * hexadecimal.
+     * Returns the bytes as text if they are printable UTF-8, and otherwise their number and the first few in hexadecimal, followed by any text among them.
      */
     static String of(byte[] bytes) {
         if (bytes.length == 0) {
@@ -54,10 +59,17 @@ final class OpaqueValueText {
     }
 
     private static String hex(byte[] bytes) {
+        var texts = EMBEDDED_TEXT
+                .matcher(new String(bytes, StandardCharsets.ISO_8859_1))
+                .results()
+                .limit(MAX_CODE_POINTS)
+                .map(MatchResult::group)
+                .collect(Collectors.joining(" "));
         int shown = Math.min(bytes.length, MAX_HEX_BYTES);
         return bytes.length
                 + (bytes.length == 1 ? " byte: " : " bytes: ")
                 + HexFormat.of().formatHex(bytes, 0, shown)
-                + (shown < bytes.length ? "…" : "");
+                + (shown < bytes.length ? "…" : "")
+                + (texts.isEmpty() ? "" : " " + shortened(texts));
     }
 }

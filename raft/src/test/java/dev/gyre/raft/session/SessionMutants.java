@@ -33,9 +33,9 @@ public final class SessionMutants {
                     "sessions.size() > settings.maxSessions()"),
             replace("Sessions", "new ClientSession(timeNanos, 0)", "new ClientSession(0, 0)"),
             replace("ClientSession", "if (upTo > acknowledged)", "if (upTo != acknowledged)"),
-            replace("ClientSession", "headMap(upTo + 1)", "headMap(upTo)"),
-            replace("ClientSession", "seen.clear();", ""),
-            replace("ClientSession", "answerBytes -= answer.length", "answerBytes -= 0"),
+            replace("ClientSession", "sequences[start] <= upTo", "sequences[start] < upTo"),
+            replace("ClientSession", "System.arraycopy(answers, place, answers, place + 1, end - place);", ""),
+            replace("ClientSession", "answerBytes -= answers[start].length", "answerBytes -= 0"),
             replace("ClientSession", "<= settings.window()", "< settings.window()"),
             replace(
                     "ClientSession",

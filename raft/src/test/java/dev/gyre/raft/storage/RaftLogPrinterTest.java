@@ -184,6 +184,7 @@ class RaftLogPrinterTest {
             7b2261223a317d | {"a":1}
             c3bc20e282ac   | ü €
             00             | 1 byte: 00
+            027b22616d6f756e74223a357d00 | 14 bytes: 027b22616d6f756e74223a357d00 {"amount":5}
             610a62         | 3 bytes: 610a62
             ff             | 1 byte: ff
             c3             | 1 byte: c3

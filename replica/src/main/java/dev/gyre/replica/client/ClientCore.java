@@ -4,8 +4,10 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.admin.Promises;
 import dev.gyre.replica.Indexed;
 import dev.gyre.replica.Published;
+import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.state.Codecs;
 import dev.gyre.replica.wire.Answer;
 import dev.gyre.replica.wire.Wire;
@@ -33,7 +35,7 @@ public final class ClientCore<C, R> {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     /** The next events of a watch, which are complete up to {@code index}. */
-    public record Page<R>(long index, List<Published<R>> events) {}
+    public record Page<R>(long identity, long index, List<Published<R>> events) {}
 
     /** A request for a page, which is retried until it is cancelled. */
     public record Poll<R>(Promise<Page<R>> page, Runnable cancel) {}
@@ -116,15 +118,28 @@ public final class ClientCore<C, R> {
     /** Returns a promise of the index of the latest command. */
     public Promise<Long> index(Duration timeout) {
         return convert(
-                ask(new Wire.Watch(group, "", OptionalLong.empty()), timeout),
+                ask(new Wire.Watch(group, "", OptionalLong.empty(), false), timeout),
                 reply -> pageIn(reply).index());
     }
 
-    public Poll<R> poll(String prefix, long after) {
-        var exchange = new Exchange(transport, new Wire.Watch(group, prefix, OptionalLong.of(after)), WATCH_TIMEOUT);
-        return new Poll<>(
-                convert(exchange.start(), this::pageIn),
-                () -> exchange.abandon(new RpcError(ErrorCode.ABORT, "the watch has been closed")));
+    /**
+     * Requests the next page of a watch.
+     *
+     * @param identity that of the previous page, or 0 for the first
+     */
+    public Poll<R> poll(String prefix, long after, long identity) {
+        var request = new Wire.Watch(group, prefix, OptionalLong.of(after), identity == 0);
+        var exchange = new Exchange(transport, request, WATCH_TIMEOUT);
+        var page = Promises.andThen(convert(exchange.start(), this::pageIn), next -> {
+            if (identity != 0 && next.identity != 0 && next.identity != identity) {
+                throw RpcError.definite(
+                        ReplicaProtocol.EVENTS_DISCARDED,
+                        "cannot watch from index " + after
+                                + ": the group was created anew. Read its state and watch from there");
+            }
+            return Promises.ok(new Page<>(Math.max(identity, next.identity), next.index, next.events));
+        });
+        return new Poll<>(page, () -> exchange.abandon(new RpcError(ErrorCode.ABORT, "the watch has been closed")));
     }
 
     public Promise<?> close() {
@@ -132,7 +147,7 @@ public final class ClientCore<C, R> {
     }
 
     private Promise<Wire> ask(Wire.Request request, Duration timeout) {
-        var exchange = new Exchange(transport, request, Exchange.ATTEMPT_TIMEOUT);
+        var exchange = new Exchange(transport, request, Exchange.attemptWithin(timeout));
         var cancelTimeout = transport.after(
                 timeout,
                 () -> exchange.abandon(new RpcError(
@@ -155,6 +170,6 @@ public final class ClientCore<C, R> {
         var events = page.events().stream()
                 .map(each -> new Published<>(each.index(), each.topic(), codecs.decodeReply(each.event())))
                 .toList();
-        return new Page<>(page.index(), events);
+        return new Page<>(page.identity(), page.index(), events);
     }
 }

@@ -83,7 +83,7 @@ final class Commands {
     }
 
     private void open() {
-        var exchange = new Exchange(transport, new Wire.Open(group), Exchange.ATTEMPT_TIMEOUT);
+        var exchange = new Exchange(transport, new Wire.Open(group), Exchange.attemptWithin(waiting.getLast().timeout));
         opening = exchange;
         exchange.start().whenDone(outcome -> {
             opening = null;

@@ -23,7 +23,11 @@ final class Batch<C> {
     /** A check of one command. */
     @FunctionalInterface
     interface Check<C> {
-        /** @throws RpcError to withhold the command, or to fail the whole request if it is worth repeating */
+        /**
+         * Checks a command.
+         *
+         * @throws RpcError to withhold the command, or to fail the whole request if it is worth repeating
+         */
         void apply(C command, Command.Sent sent, long sequence);
     }
 

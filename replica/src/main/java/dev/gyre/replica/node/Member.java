@@ -128,7 +128,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
                 new Leadership(node, raft, engine, members, term -> leaderOf(term, newGroup, node, members), options);
         applier.onChange(this::stateChanged);
         boolean rollsBack = settings.rollsBack().orElse(hooks.equals(SimulationHooks.NONE));
-        recovery = new Recovery(node, raft, engine, machine, applier, members, leadership, group, rollsBack);
+        recovery = new Recovery(node, raft, engine, machine, applier, members, leadership, group, address, rollsBack);
         admission = new Admission<>(program, machine, engine, quota, applier);
         watches = new Watches(
                 node, machine, engine, applier, meters.gauge("replica_watches", "Watches that wait at this node."));
@@ -296,6 +296,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
         var summary = applier.summary();
         var problems = new ArrayList<String>();
         recovery.problem().ifPresent(problems::add);
+        machine.problem().ifPresent(problems::add);
         engine.refusal().filter(reason -> summary.logIndex() > 0).ifPresent(problems::add);
         problems.addAll(engine.problems());
         problems.addAll(hashes.problems());

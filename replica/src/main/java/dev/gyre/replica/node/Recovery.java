@@ -50,6 +50,7 @@ final class Recovery {
     private final Members members;
     private final Leadership leadership;
     private final String group;
+    private final String groupFlag;
     private final boolean rollsBack;
     private final LongConsumer rollbackCounter;
 
@@ -71,7 +72,9 @@ final class Recovery {
             Members members,
             Leadership leadership,
             String group,
+            String address,
             boolean rollsBack) {
+        groupFlag = address.equals(Wire.MAIN) ? "" : " --group " + address;
         this.node = node;
         this.raft = raft;
         this.engine = engine;
@@ -157,9 +160,10 @@ final class Recovery {
     Optional<String> problem() {
         return failure.map(cause -> "the machine of " + node.nodeId() + " has halted at index "
                 + cause.call().logIndex()
-                + ", because " + cause.description() + ". If this lasts, run a program that can apply the command, or"
+                + ", because " + cause.description()
+                + ". If the group has not gone on within seconds, run a program that can apply the command, or"
                 + " have the group refuse it with \"raft-admin refuse "
-                + cause.call().logIndex()
+                + cause.call().logIndex() + groupFlag
                 + "\". That undoes the command even if a client has been told that it succeeded");
     }
 

@@ -142,11 +142,12 @@ public final class ReplicaNode {
     }
 
     private void requireUnused(String name) {
-        if (name.isEmpty() || name.equals(MAIN_GROUP) || members.containsKey(name)) {
-            throw new IllegalArgumentException(node.nodeId() + " is running a group \"" + name + "\": "
-                    + (members.containsKey(name) && !name.isEmpty()
-                            ? "close its replica first"
-                            : "choose another name"));
+        if (name.isEmpty() || name.equals(MAIN_GROUP)) {
+            throw new IllegalArgumentException("\"" + name + "\" stands for the main group, and not for a further one");
+        }
+        if (members.containsKey(name)) {
+            throw new IllegalArgumentException(
+                    node.nodeId() + " is running a group \"" + name + "\": close its replica first");
         }
     }
 
@@ -261,8 +262,17 @@ public final class ReplicaNode {
         members.forEach((name, member) -> {
             if (!name.equals(Wire.MAIN)) {
                 member.admin().problems().forEach(problem -> problems.add("group " + name + ": " + problem));
+                if (member.leader().isEmpty()) {
+                    problems.add("group " + name + ": " + node.nodeId()
+                            + " knows no leader. If this lasts, check that a majority of its members has added it");
+                }
             }
         });
+        var running = new TreeSet<>(groups().names());
+        storedGroups().stream()
+                .filter(name -> !running.contains(name))
+                .forEach(name -> problems.add("group " + name + ": it has files at " + node.nodeId()
+                        + ", but is not running there. Add it again, or delete it"));
         return problems;
     }
 

@@ -28,12 +28,14 @@ final class Watches {
 
     private static final class Poll {
         final String prefix;
+        final boolean isFirst;
         final Promise<Wire> reply = new Promise<>();
 
         /** Advances past the events of other topics, which may be discarded while the poll waits. */
         long after;
 
-        Poll(String prefix, long after) {
+        Poll(String prefix, long after, boolean isFirst) {
+            this.isFirst = isFirst;
             this.prefix = prefix;
             this.after = after;
         }
@@ -73,13 +75,13 @@ final class Watches {
     Promise<Wire> serve(Wire.Watch watch, boolean isLocal) {
         if (watch.after().isEmpty()) {
             return engine.<Wire>readCurrent(
-                            () -> new Wire.Events(machine.summary().index(), List.of()))
+                            () -> new Wire.Events(0, machine.summary().index(), List.of()))
                     .map(Attempt::get);
         }
         if (openCount >= MAX_WAITING) {
             return Promises.unavailable(MAX_WAITING + " watches are already waiting");
         }
-        var poll = new Poll(watch.prefix(), watch.after().getAsLong());
+        var poll = new Poll(watch.prefix(), watch.after().getAsLong(), watch.isFirst());
         long logIndex = applier.summary().logIndex();
         var timeout = node.timers().after(WAIT, () -> expire(poll, isLocal ? logIndex : 0));
         gauge.accept(++openCount);
@@ -97,6 +99,7 @@ final class Watches {
         engine.read(() -> machine.events(poll.prefix, after)).map(Attempt::get).whenDone(outcome -> {
             if (outcome instanceof Outcome.Ok<Wire>(Wire.Events page)
                     && page.events().isEmpty()
+                    && (!poll.isFirst || page.identity() == 0)
                     && !poll.reply.isDone()) {
                 poll.after = page.index();
                 waiting.add(poll);

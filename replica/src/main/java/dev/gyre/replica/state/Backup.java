@@ -105,6 +105,5 @@ record Backup(
             throw new IllegalArgumentException(
                     "it needs version " + version + " of the program, and this node runs version " + program.version());
         }
-        timers.forEach(timer -> program.codecs().decodeCommand(timer.command()));
     }
 }

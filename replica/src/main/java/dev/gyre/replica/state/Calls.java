@@ -2,6 +2,7 @@ package dev.gyre.replica.state;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.loop.LogText;
 import dev.gyre.raft.engine.StateQuota;
 import dev.gyre.raft.replicated.Growth;
 import dev.gyre.replica.Context;
@@ -12,6 +13,7 @@ import dev.gyre.replica.wire.Call;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,16 +48,22 @@ final class Calls<C, R> {
     private final StateQuota quota;
     private final long logIndex;
     private final EntryContext<C, R> context;
+    private final Consumer<String> onDropped;
     private int ordinal;
 
-    /** @param refusals the calls that the group has decided to refuse, with the reasons */
+    /**
+     * @param refusals the calls that the group has decided to refuse, with the reasons
+     * @param onDropped receives the reason for each refused call that has no client who could learn of it
+     */
     Calls(
             Machine<C, R> machine,
             Codecs<C, R> codecs,
             Ledger ledger,
             Map<Call, String> refusals,
             StateQuota quota,
-            long logIndex) {
+            long logIndex,
+            Consumer<String> onDropped) {
+        this.onDropped = onDropped;
         this.machine = machine;
         this.codecs = codecs;
         this.ledger = ledger;
@@ -90,21 +98,24 @@ final class Calls<C, R> {
         while (ledger.timers().nextDeadlineNanos() <= ledger.timeNanos()) {
             var timer = ledger.timers().first();
             ledger.cancel(timer.key());
-            var unused = apply(timer.command(), null, 0);
+            var unused = apply(timer.command(), null, 0, timer.key());
         }
     }
 
     /** Reports sessions that have ended to the machine. */
     void endSessions(List<Long> sessions) {
         for (long session : ledger.counters.isBinary ? sessions : List.<Long>of()) {
-            if (begin() == null) {
+            var refusal = begin();
+            if (refusal != null) {
+                onDropped.accept(refusal);
+            } else {
                 context.open(0);
                 try {
                     machine.sessionEnded(session, context);
-                } catch (RpcError refusal) {
-                    log.debug("the machine has refused the end of session {}", session, refusal);
+                } catch (RpcError ignored) {
+                    log.debug("the machine has refused the end of session {}", session, ignored);
                 } catch (Exception | Error failure) {
-                    throw halt("sessionEnded has thrown", failure);
+                    throw halt("sessionEnded has thrown for session " + session, failure);
                 } finally {
                     context.close();
                 }
@@ -116,18 +127,25 @@ final class Calls<C, R> {
      * Applies a command.
      *
      * @param decoded the command, if it has been decoded already
-     * @param session the session of its client, or 0 for a timer
      */
     Answer apply(byte[] bytes, @Nullable C decoded, long session) {
+        return apply(bytes, decoded, session, null);
+    }
+
+    /** @param timer the key of the timer whose command it is, which has no session */
+    private Answer apply(byte[] bytes, @Nullable C decoded, long session, @Nullable String timer) {
         var reason = begin();
         if (reason != null) {
+            if (timer != null) {
+                onDropped.accept(reason);
+            }
             return Answer.Refused.by(ErrorCode.ABORT, reason);
         }
         C command;
         try {
             command = decoded != null ? decoded : codecs.decodeCommand(bytes);
         } catch (Exception | Error failure) {
-            throw halt("this program cannot decode a command that is in the log", failure);
+            throw halt("this program cannot decode a command" + originOf(timer), failure);
         }
         context.open(session);
         try {
@@ -140,10 +158,14 @@ final class Calls<C, R> {
             }
             return answer;
         } catch (Exception | Error failure) {
-            throw halt("the command " + command.getClass().getSimpleName() + " has thrown", failure);
+            throw halt("the command " + command.getClass().getSimpleName() + originOf(timer) + " has thrown", failure);
         } finally {
             context.close();
         }
+    }
+
+    private static String originOf(@Nullable String timer) {
+        return timer == null ? "" : " of the timer \"" + LogText.truncate(timer) + "\"";
     }
 
     /** Returns the growth of a command. That of a machine on disk shows only at a commit, and so cannot be tried. */

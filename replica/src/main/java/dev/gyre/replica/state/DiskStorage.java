@@ -223,7 +223,7 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     @Override
     public void reset() throws IOException {
         close();
-        replicated.reset(program.factory().apply(machineFolder));
+        resetTo(program.factory().apply(machineFolder));
         isClosed = false;
     }
 

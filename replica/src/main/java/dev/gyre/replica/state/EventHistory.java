@@ -60,8 +60,8 @@ final class EventHistory {
         }
     }
 
-    /** Returns the reply to a watch, in a state whose last command has the index {@code applied}. */
-    Wire read(String prefix, long after, long applied) {
+    /** Returns the reply to a watch. */
+    Wire read(String prefix, long after, Counters state) {
         if (after < unknownIndex || (after < discardedIndex && discardedTopics.mayInclude(prefix, after))) {
             return refusal(
                     after,
@@ -87,11 +87,11 @@ final class EventHistory {
                                 + " and watch from there, and publish less per command");
             }
             if (pageBytes > PAGE_BYTES && earlier > 0) {
-                return new Wire.Events(completeIndex, List.copyOf(events.subList(0, earlier)));
+                return new Wire.Events(state.group, completeIndex, List.copyOf(events.subList(0, earlier)));
             }
             completeIndex = entry.getKey();
         }
-        return new Wire.Events(Math.max(after, applied), events);
+        return new Wire.Events(state.group, Math.max(after, state.index), events);
     }
 
     /** Returns the reply that ends a watch. */

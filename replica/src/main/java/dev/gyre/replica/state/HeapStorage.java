@@ -9,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -19,6 +20,9 @@ import java.util.function.Supplier;
 final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C, R, S> implements State.InMemory {
     private final Supplier<S> factory;
     private final SnapshotCodec<S> codec;
+
+    /** The initial state as JSON, from which a rollback can start even if the factory returns a singleton. */
+    private final ByteArrayOutputStream initial = new ByteArrayOutputStream();
 
     @SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
     private record Buffered(byte[] head, ByteArrayOutputStream machine, OptionalLong sizeBytes) implements Image {
@@ -47,6 +51,13 @@ final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
                         factory,
                         codecs.commandType().getRawClass(),
                         codecs.replyType().getRawClass()));
+        try {
+            if (program.snapshotCodec().isEmpty()) {
+                codec.write(machine, initial);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override
@@ -119,7 +130,11 @@ final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     }
 
     @Override
-    public void reset() {
-        replicated.reset(factory.get());
+    public void reset() throws IOException {
+        if (program.snapshotCodec().isEmpty()) {
+            replicated.reset(codec.read(new ByteArrayInputStream(initial.toByteArray())));
+        } else {
+            resetTo(factory.get());
+        }
     }
 }

@@ -1,13 +1,17 @@
 package dev.gyre.replica.state;
 
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.raft.engine.State;
 import dev.gyre.replica.DiskMachine;
 import dev.gyre.replica.Machine;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -28,7 +32,11 @@ public abstract sealed class MachineStorage<C, R, S extends Machine<C, R>> permi
     final Program<C, R, S> program;
     final ReplicatedMachine<C, R, S> replicated;
 
+    /** The machines that the factory has returned, which have had commands applied to them. */
+    private final List<WeakReference<S>> used = new ArrayList<>();
+
     MachineStorage(Program<C, R, S> program, S machine) {
+        used.add(new WeakReference<>(machine));
         this.program = program;
         replicated = new ReplicatedMachine<>(program, machine);
     }
@@ -68,6 +76,21 @@ public abstract sealed class MachineStorage<C, R, S extends Machine<C, R>> permi
     /** Returns why the state must be neither read nor stored for now, if that is so. */
     public Optional<String> obstacle() {
         return replicated.obstacle();
+    }
+
+    /**
+     * Starts from nothing with a machine from the factory.
+     *
+     * @throws InvariantViolation if that machine is not new
+     */
+    void resetTo(S initial) {
+        used.removeIf(earlier -> earlier.refersTo(null));
+        if (used.stream().anyMatch(earlier -> earlier.refersTo(initial))) {
+            throw new InvariantViolation(replicated.obstacle().orElse("") + ". A rollback needs a new machine, but the"
+                    + " factory has returned one that was in use: let it create a new one on each call");
+        }
+        used.add(new WeakReference<>(initial));
+        replicated.reset(initial);
     }
 
     byte[] snapshotHead(long logIndex) {

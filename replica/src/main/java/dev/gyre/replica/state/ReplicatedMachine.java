@@ -69,6 +69,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     private long wallClockMicros;
     private long evictions;
     private long failedQueries;
+    private long droppedCalls;
+    private volatile Optional<String> problem = Optional.empty();
     private Optional<Failure> failure = Optional.empty();
 
     ReplicatedMachine(Program<C, R, S> program, S machine) {
@@ -107,7 +109,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
 
     /** Applies the entry that was committed at {@code index} in {@code term}. An exception is fatal to the replica. */
     public Result apply(long index, long term, Entry entry, StateQuota quota) {
-        var calls = new Calls<>(machine, codecs, ledger, refusals, quota, index);
+        var calls = new Calls<>(machine, codecs, ledger, refusals, quota, index, this::dropped);
         Outcome<Wire> answer;
         // Whatever ends this method abnormally leaves a state that must not be stored.
         failure = Optional.of(new Failure(new Call(index, 0), "the replica has stopped", Optional.empty()));
@@ -339,6 +341,17 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         return true;
     }
 
+    private void dropped(String reason) {
+        problem = Optional.of(
+                "timers or ends of sessions have had no effect (" + ++droppedCalls + " since this node started)."
+                        + " Correct the machine, and repair its state with a command. The last one: " + reason);
+    }
+
+    /** Returns what an operator has to know about calls that were refused. Any thread may call this. */
+    public Optional<String> problem() {
+        return problem;
+    }
+
     /** Returns the last call that this state has left out. */
     public Optional<Call> lastRefused() {
         var refused = ledger.counters.refused;
@@ -393,7 +406,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
                     "the state was restored at index " + counters.restoredIndex
                             + ". Read the current state and watch from there");
         }
-        return ledger.events().read(prefix, after, counters.index);
+        return ledger.events().read(prefix, after, counters);
     }
 
     /** Returns the reply to a watch in a state that is known to be current. */
@@ -438,17 +451,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         failure = Optional.empty();
     }
 
-    /**
-     * Starts from nothing with a new machine.
-     *
-     * @throws InvariantViolation if it is not new
-     */
-    @SuppressWarnings("ReferenceEquality") // An equal machine would do.
+    /** Starts from nothing with a new machine. */
     void reset(S initial) {
-        if (initial == machine) {
-            throw new InvariantViolation(obstacle().orElse("") + ". A rollback needs a new machine, but the factory has"
-                    + " returned the same one");
-        }
         replace(initial, new Ledger(program.ledgerSettings()), 0);
     }
 }

@@ -10,6 +10,7 @@ import dev.gyre.replica.client.Submission;
 import dev.gyre.replica.client.Transport;
 import dev.gyre.replica.wire.Answer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -176,7 +177,7 @@ public final class FutureBridge {
         endReason = Optional.of(reason);
         completions.runEachAlone();
         var error = new RpcError(ErrorCode.TIMEOUT, "the outcome is unknown, because " + reason);
-        for (var future : pending) {
+        for (var future : List.copyOf(pending)) {
             if (pending.remove(future)) {
                 Thread.startVirtualThread(() -> future.completeExceptionally(error));
             }

@@ -22,6 +22,7 @@ public final class WatchThread<R> implements Watch {
     private final Consumer<? super Published<R>> listener;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile long index;
+    private volatile long identity;
     private volatile long answeredNanos = System.nanoTime();
     private volatile boolean isClosed;
 
@@ -69,7 +70,7 @@ public final class WatchThread<R> implements Watch {
     }
 
     private Promise<ClientCore.Page<R>> poll() {
-        var poll = client.poll(prefix, index);
+        var poll = client.poll(prefix, index, identity);
         cancelPoll = poll.cancel();
         if (isClosed) {
             cancelPoll.run();
@@ -79,6 +80,7 @@ public final class WatchThread<R> implements Watch {
 
     private void deliver(ClientCore.Page<R> page) {
         answeredNanos = System.nanoTime();
+        identity = page.identity();
         var events = page.events();
         for (int i = 0; i < events.size(); i++) {
             var event = events.get(i);

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 final class Forms {
     private Forms() {}
 
-    private interface ForClients<T> extends CompactForm<T> {
+    interface ForClients<T> extends CompactForm<T> {
         @Override
         default boolean isForClients() {
             return true;
@@ -67,13 +67,14 @@ final class Forms {
     static final class OfEvents implements ForClients<Wire.Events> {
         @Override
         public void write(Wire.Events events, DataOutput out) throws IOException {
+            out.writeLong(events.identity());
             out.writeLong(events.index());
             Binary.writeList(events.events(), Notice::write, out);
         }
 
         @Override
         public Wire.Events read(ByteBuffer in) {
-            return new Wire.Events(in.getLong(), Binary.readList(Notice::read, in));
+            return new Wire.Events(in.getLong(), in.getLong(), Binary.readList(Notice::read, in));
         }
     }
 }

@@ -69,7 +69,7 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
                         false,
                         List.of(new Command.Sent(extract(command, commands))));
             case ReplicaProtocol.Query(var command) -> new Wire.Query(group, extract(command, commands));
-            case ReplicaProtocol.Watch(var prefix, var after) -> new Wire.Watch(group, prefix, after);
+            case ReplicaProtocol.Watch(var prefix, var after) -> new Wire.Watch(group, prefix, after, false);
             case ReplicaProtocol.ProgramVersion() -> new Wire.Probe(group);
             default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
         };
@@ -80,7 +80,7 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
         return switch (reply) {
             case Wire.Opened opened -> new Outcome.Ok<>(new ReplicaProtocol.OpenSessionOk(opened.session()));
             case Wire.Answers(var answers) -> toPublic(answers.getFirst());
-            case Wire.Events(long index, var events) ->
+            case Wire.Events(long identity, long index, var events) ->
                 new Outcome.Ok<>(new ReplicaProtocol.WatchOk(
                         index, events.stream().map(this::toPublic).toList()));
             case Wire.Report report -> new Outcome.Ok<>(new ReplicaProtocol.ProgramVersionOk(report.version()));
@@ -181,7 +181,7 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
             case ReplicaProtocol.OpenSessionOk(long session) -> new Wire.Opened(session, 0);
             case ReplicaProtocol.CloseSessionOk() -> new Wire.Done();
             case ReplicaProtocol.WatchOk(long index, var events) ->
-                new Wire.Events(index, events.stream().map(this::toNotice).toList());
+                new Wire.Events(0, index, events.stream().map(this::toNotice).toList());
             case ReplicaProtocol.ProgramVersionOk(int version) -> new Wire.Report(version, 0, Optional.empty(), false);
             default -> Wire.Answers.of(toAnswer(reply));
         };

@@ -32,7 +32,11 @@ public sealed interface Wire extends Envelope {
     @JsonTypeName("replica_open")
     record Open(String group) implements Request {}
 
-    /** @param keepAliveNanos how often the client has to use the session, or 0 if the machine ignores its end */
+    /**
+     * A new session.
+     *
+     * @param keepAliveNanos how often the client has to use the session, or 0 if the machine ignores its end
+     */
     @JsonTypeName("replica_opened")
     record Opened(long session, long keepAliveNanos) implements Wire {}
 
@@ -89,15 +93,22 @@ public sealed interface Wire extends Envelope {
         }
     }
 
-    /** Works like {@link ReplicaProtocol.Watch}. The reply is an {@link Events}, or an {@link Answers} that refuses. */
+    /** Works like {@link ReplicaProtocol.Watch}. The reply is an {@link Events}, or an {@link Answers} that refuses.
+     *
+     * @param isFirst whether the client has yet to learn the group's identity, so that the reply must not wait for events
+     */
     @Requires(Role.READ)
     @JsonTypeName("replica_watch")
-    record Watch(String group, String prefix, OptionalLong after) implements Request {}
+    record Watch(String group, String prefix, OptionalLong after, boolean isFirst) implements Request {}
 
-    /** The next events of a watch, which are complete up to {@code index}. */
+    /**
+     * The next events of a watch, which are complete up to {@code index}.
+     *
+     * @param identity distinguishes the group from an earlier or later one of the same name; 0 if it is not known
+     */
     @JsonTypeName("replica_events")
     @CompactForm.Of(Forms.OfEvents.class)
-    record Events(long index, List<Notice> events) implements Wire {}
+    record Events(long identity, long index, List<Notice> events) implements Wire {}
 
     /** Carries a message of the public protocol to a group. The reply is one of that protocol, without an envelope. */
     @Requires(Role.READ) // the request has a role of its own

@@ -56,7 +56,7 @@ class LedgerFileTest {
             case 5 -> ledger.cancel("timer" + random.nextInt(100));
             case 6 -> ledger.publish(new Notice(index, "topic", bytes));
             default -> {
-                long sequence = 1 + random.nextInt(9);
+                long sequence = 1L + random.nextInt(9);
                 ledger.apply(
                         new SessionRequest(session, sequence, random.nextLong(sequence)),
                         () -> new Answer.Applied(index, bytes));

@@ -27,7 +27,7 @@ class FormsTest {
             damage(new Forms.OfSubmit(), new Wire.Submit("group", 7, 3, 2, true, commands), random);
             damage(new Forms.OfQuery(), new Wire.Query("", BYTES), random);
             damage(new Forms.OfAnswers(), new Wire.Answers(answers), random);
-            damage(new Forms.OfEvents(), new Wire.Events(9, List.of(new Notice(8, "topic", BYTES))), random);
+            damage(new Forms.OfEvents(), new Wire.Events(5, 9, List.of(new Notice(8, "topic", BYTES))), random);
         });
     }
 
