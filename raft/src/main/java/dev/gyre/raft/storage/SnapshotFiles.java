@@ -7,6 +7,7 @@ import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.storage.SnapshotOutput.Content;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -176,16 +177,26 @@ final class SnapshotFiles {
         var whole = existing(snapshot);
         return BackgroundFileWork.on(whole, "reading the snapshot " + snapshot.last(), file -> {
                     var in = new SnapshotInput(file);
-                    var state = reader.read(in);
-                    if (!matches(in.finish(), snapshot)) {
-                        throw damaged(nameOf(snapshot), file.size(), snapshot);
-                    }
-                    return state;
+                    T state;
+try {
+state = reader.read(in);
+} catch (IOException | RuntimeException e) {
+requireIntact(in, file, snapshot); // otherwise the reader would be blamed for the damage
+throw e;
+}
+requireIntact(in, file, snapshot);
+return state;
                 })
                 .map(state -> {
                     whole.close();
                     return state;
                 });
+    }
+
+    private void requireIntact(SnapshotInput in, StorageFile file, Snapshot snapshot) throws IOException {
+        if (!matches(in.finish(), snapshot)) {
+            throw damaged(nameOf(snapshot), file.size(), snapshot);
+        }
     }
 
     /** Throws a {@link StorageException} if the snapshot's file is missing or has a wrong size or checksum. */
