@@ -75,11 +75,13 @@ class AccessMatrixTest {
             raft_read_index_reply raft_forward raft_forward_failed raft_seek raft_known raft_admit raft_beats""");
 
     private static final Map<String, String> REPLICATED_NODE =
-            Map.of(READ, "raft_status raft_replica raft_replicas raft_liveness", ADMIN, """
+            Map.of(READ, "raft_status raft_replica raft_replicas raft_liveness raft_group", ADMIN, """
             raft_add_member raft_remove_member raft_transfer raft_backup raft_drain raft_undrain
-            raft_restore_begin raft_restore_part raft_restore_commit""", MEMBERS, """
+            raft_restore_begin raft_restore_part raft_restore_commit
+            raft_read_backup raft_begin_upload raft_write_upload raft_refuse""", MEMBERS, """
             raft_restore_check raft_restore_check_ok raft_status_ok raft_members_ok raft_transfer_ok raft_backup_ok
-            raft_restore_progress raft_restore_ok raft_replica_ok raft_replicas_ok raft_drain_ok raft_liveness_ok""");
+            raft_restore_progress raft_restore_ok raft_replica_ok raft_replicas_ok raft_drain_ok raft_liveness_ok
+            raft_group_ok raft_backup_part raft_upload_progress raft_check_upload raft_refuse_ok""");
 
     private static final Map<String, String> KV = Map.of(
             READ, "get status",
@@ -87,12 +89,14 @@ class AccessMatrixTest {
             ADMIN, "add_node remove_node transfer copy",
             MEMBERS, "value done");
 
+    /** An envelope admits readers, and its service then checks the role of each request in it; see OperationTest. */
     private static final Map<String, String> REPLICA = Map.of(
-            READ, "query watch",
-            WRITE, "open_session close_session submit",
+            READ, "query watch replica_submit replica_query replica_watch in_group",
+            WRITE, "open_session close_session submit replica_open replica_close",
             MEMBERS, """
             open_session_ok close_session_ok applied refused session_expired session_full watch_ok program_version
-            program_version_ok state_hash""");
+            program_version_ok state_hash replica_opened replica_done replica_answers replica_events replica_probe
+                    replica_report replica_step replica_step_ok replica_refuse""");
 
     private static final Map<String, String> CLUSTER_JOB = Map.of(
             READ, "job_status job_graph job_metrics job_query list_nodes asked/status", ADMIN, """

@@ -10,6 +10,7 @@ import dev.gyre.raft.wire.Entries;
 import dev.gyre.raft.wire.Forwarded;
 import dev.gyre.replica.Encoded;
 import dev.gyre.replica.ReplicaProtocol;
+import dev.gyre.replica.wire.Wire;
 import dev.gyre.stream.transport.Frame;
 import java.lang.reflect.RecordComponent;
 import java.nio.ByteBuffer;
@@ -42,6 +43,7 @@ final class Samples {
                 Map.entry(JsonNode.class, IntNode.valueOf(1)),
                 Map.entry(Encoded.class, new Encoded("1")),
                 Map.entry(ReplicaProtocol.Submit.class, new ReplicaProtocol.Submit(1, 1, 0, new Encoded("1"))),
+                Map.entry(Wire.Submit.class, new Wire.Submit(group, 1, 1, 0, true, List.of())),
                 Map.entry(Membership.class, Membership.of(List.of("n9"))),
                 Map.entry(Entries.class, Entries.of(List.of(), EntryCodec.bytes())),
                 Map.entry(Forwarded.class, Forwarded.of(List.of(), EntryCodec.bytes())),

@@ -171,7 +171,14 @@ final class OfficeLoad {
     private void upload(byte[] backup) {
         persist(() -> operator.upload(backup), id -> {
             isRestoring = true;
-            persist(() -> operator.commit(id), done -> {
+            // After a restart of all nodes, a repeated commit is told only that the upload is gone.
+            Supplier<Promise<Boolean>> commit = () -> operator.commit(id)
+                    .then(outcome -> Promise.of(
+                            outcome instanceof Outcome.Failed<?>(var error)
+                                            && error.text().contains("is not in progress")
+                                    ? new Outcome.Ok<>(true)
+                                    : outcome.map(done -> true)));
+            persist(commit, done -> {
                 isRestored = true;
                 if (run.nowNanos() < OfficeRun.CHAOS.toNanos()) {
                     exercised.add("a backup is restored during the faults");

@@ -83,10 +83,11 @@ final class OfficeRun {
     /** Runs the seed, and returns the names of the rare situations that it has reached. */
     Set<String> run() {
         int founders = FOUNDERS.get(Math.floorMod(seed, FOUNDERS.size()));
-        boolean hasOneCopy = founders == 1 && world.groups().size() > 1;
+        // A group that keeps fewer than three members may have the only copy of an entry on the disk that rots.
+        boolean toleratesRot = founders >= 3 || world.groups().size() == 1;
         var simulation = Simulation.of(ReplicaProtocol.class, this::replicas)
                 .nodes(founders)
-                .faults(hasOneCopy ? FaultKind.USUAL : EnumSet.allOf(FaultKind.class))
+                .faults(toleratesRot ? EnumSet.allOf(FaultKind.class) : FaultKind.USUAL)
                 .extraFaults(EnumSet.allOf(ExtraFaultKind.class))
                 .chaos(CHAOS)
                 .settle(Duration.ofSeconds(60));

@@ -6,14 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.admin.AdminCli;
 import dev.gyre.admin.Cluster;
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.NetOptions;
+import dev.gyre.raft.admin.GroupRequest;
 import dev.gyre.raft.replicated.Admin;
+import dev.gyre.replica.wire.Command;
+import dev.gyre.replica.wire.Wire;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -182,6 +188,35 @@ class OperationTest {
             assertThat(NetCluster.errorOf(denied).code()).isEqualTo(ErrorCode.PERMISSION_DENIED);
             assertThat(allowed.join()).isEqualTo(Bank.balanceOf(1));
             assertThat(replica.read(bank -> bank.balance("secret")).join()).isZero();
+        }
+    }
+
+    @Test
+    void envelopeDoesNotLetAReaderWriteOrAdminister() throws IOException {
+        var tokens = Files.writeString(folder.resolve("tokens"), "reader read token-of-the-reader\n");
+        var nodes = new NetCluster<>(folder, 1);
+        var cluster =
+                Cluster.at(nodes.addresses()).withCredentials(ClientCredentials.NONE.withToken("token-of-the-reader"));
+        var command = BANK.codecs().encodeCommand(Bank.deposit("a", 1));
+        var timeout = Duration.ofSeconds(60);
+        try (var replica = Replica.start(nodes.settings("n0"), NetOptions.DEFAULT.withAuthTokens(tokens), BANK);
+                var wire = cluster.connect(Wire.class);
+                var admin = cluster.connect(GroupRequest.class)) {
+            replica.index().join();
+            var outcomes = List.of(
+                    wire.call(new Wire.Submit(Wire.MAIN, 1, 1, 0, true, List.of(new Command.Sent(command))), timeout),
+                    wire.call(new Wire.InGroup(Wire.MAIN, new ReplicaProtocol.OpenSession()), timeout),
+                    wire.call(new Wire.InGroup(Wire.MAIN, new ReplicaProtocol.ProgramVersion()), timeout),
+                    admin.call(new GroupRequest.ForGroup("", new Admin.RemoveMember("n0")), timeout),
+                    admin.call(new GroupRequest.ForGroup("", new Admin.RestoreCheck(0, 1)), timeout));
+
+            assertThat(outcomes)
+                    .allSatisfy(outcome -> assertThat(
+                                    Script.definiteError(outcome.join()).code())
+                            .isEqualTo(ErrorCode.PERMISSION_DENIED));
+            assertThat(admin.call(new GroupRequest.ForGroup("", new Admin.Status()), timeout)
+                            .join())
+                    .isInstanceOf(Outcome.Ok.class);
         }
     }
 

@@ -19,6 +19,12 @@ class ReplicaSweepTest {
 
     private final Map<String, Integer> exercised = new ConcurrentHashMap<>();
 
+    /** In this seed, the majority needs a checkpoint of a leader whose machine has halted. */
+    @Test
+    void haltedLeaderProvidesACheckpoint() {
+        assertThat(new OfficeRun(1442).run()).contains("an operator refuses a command");
+    }
+
     @Test
     void guaranteesHoldUnderAllFaultsAndChangesOfMembership() {
         SEEDS.forEachInParallel(

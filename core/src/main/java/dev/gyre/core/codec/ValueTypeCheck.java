@@ -19,10 +19,10 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ public final class ValueTypeCheck {
     private final DeserializationContext context = ((DefaultDeserializationContext)
                     Json.MAPPER.getDeserializationContext())
             .createDummyInstance(Json.MAPPER.getDeserializationConfig());
-    private final Set<String> seen = new HashSet<>();
+    private final Set<String> seen = new TreeSet<>();
     private final boolean isState;
 
     private ValueTypeCheck(boolean isState) {

@@ -47,6 +47,12 @@ public final class Engine implements StateAdmin {
 
         /** Takes note that a snapshot with the given index has just replaced the state. */
         void restored(long index);
+
+        /**
+         * Takes note that a follower is waiting for a checkpoint. If the state has halted, only a
+         * {@linkplain Engine#rollBack rollback} can provide it.
+         */
+        default void checkpointDelayed() {}
     }
 
     private final NodeContext<?, Runnable> node;
@@ -83,10 +89,17 @@ public final class Engine implements StateAdmin {
         holder = new StateHolder(state, quota);
         executor = new StateExecutor(node, raft::holdDelivery, state instanceof State.OnDisk, this::stallChanged);
         images = new Images(node, executor, quota);
-        persistence = new Persistence(node, raft, holder, executor, images, index -> {
-            replaced();
-            driver.restored(index);
-        });
+        persistence = new Persistence(
+                node,
+                raft,
+                holder,
+                executor,
+                images,
+                index -> {
+                    replaced();
+                    driver.restored(index);
+                },
+                driver::checkpointDelayed);
         backups = new Backups(
                 node,
                 holder.folder(),
@@ -220,6 +233,7 @@ public final class Engine implements StateAdmin {
                     return true;
                 },
                 done -> replaced());
+        persistence.resumed();
         resumed.run();
     }
 

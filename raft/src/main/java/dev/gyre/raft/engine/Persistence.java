@@ -29,6 +29,7 @@ final class Persistence {
     private final StateHolder holder;
     private final StateExecutor executor;
     private final Images images;
+    private final Runnable onHaltedCheckpoint;
     private final long recoveredIndex;
 
     /** The index up to which Raft has delivered the log. Tasks that are submitted now see a state that includes it. */
@@ -39,17 +40,23 @@ final class Persistence {
 
     private boolean isCommitScheduled;
     private boolean isTakingSnapshot;
+    private boolean isCheckpointOwed;
     private boolean isStopped;
 
-    /** @param onRestore receives the index of a snapshot, right after it has replaced the state */
+    /**
+     * @param onRestore receives the index of a snapshot, right after it has replaced the state
+     * @param onHaltedCheckpoint runs when a follower needs a checkpoint of a state that cannot be read
+     */
     Persistence(
             NodeContext<?, Runnable> node,
             RaftService<?> raft,
             StateHolder holder,
             StateExecutor executor,
             Images images,
-            LongConsumer onRestore)
+            LongConsumer onRestore,
+            Runnable onHaltedCheckpoint)
             throws IOException {
+        this.onHaltedCheckpoint = onHaltedCheckpoint;
         this.node = node;
         this.raft = raft;
         this.holder = holder;
@@ -158,6 +165,7 @@ final class Persistence {
             return;
         }
         isTakingSnapshot = true;
+        isCheckpointOwed = false;
         long index = deliveredIndex;
         long generation = rollbacks;
         // Entries that are applied before the capture raise its index. A rollback before it must not.
@@ -171,9 +179,26 @@ final class Persistence {
                 // The node keeps its log and continues to serve. Raft asks again when the log has grown further.
                 log.error("{} at index {}: {}", node.nodeId(), index, error.text());
             } else {
-                node.timers().after(COMMIT_INTERVAL, this::takeSnapshot);
+                isCheckpointOwed = isOnDisk();
+                node.timers().after(COMMIT_INTERVAL, this::retrySnapshot);
             }
         });
+    }
+
+    private void retrySnapshot() {
+        if (!isOnDisk()) {
+            takeSnapshot();
+        } else if (isCheckpointOwed) {
+            takeSnapshot();
+            onHaltedCheckpoint.run();
+        }
+    }
+
+    /** Takes the checkpoint that a follower is waiting for, before the log is repeated and may halt the state again. */
+    void resumed() {
+        if (isCheckpointOwed) {
+            takeSnapshot();
+        }
     }
 
     private void provide(Images.Encoded encoded, long generation) {

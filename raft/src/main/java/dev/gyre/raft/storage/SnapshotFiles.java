@@ -178,14 +178,14 @@ final class SnapshotFiles {
         return BackgroundFileWork.on(whole, "reading the snapshot " + snapshot.last(), file -> {
                     var in = new SnapshotInput(file);
                     T state;
-try {
-state = reader.read(in);
-} catch (IOException | RuntimeException e) {
-requireIntact(in, file, snapshot); // otherwise the reader would be blamed for the damage
-throw e;
-}
-requireIntact(in, file, snapshot);
-return state;
+                    try {
+                        state = reader.read(in);
+                    } catch (IOException | RuntimeException e) {
+                        requireIntact(in, file, snapshot); // otherwise the reader would be blamed for the damage
+                        throw e;
+                    }
+                    requireIntact(in, file, snapshot);
+                    return state;
                 })
                 .map(state -> {
                     whole.close();

@@ -159,6 +159,11 @@ public final class Member<C, R, S extends Machine<C, R>> {
         public void restored(long index) {
             applier.refresh();
         }
+
+        @Override
+        public void checkpointDelayed() {
+            recovery.rollBackIfHalted();
+        }
     }
 
     private void onRaftEvent(RaftEvent<Entry> event) {

@@ -262,7 +262,6 @@ final class Recovery {
         if (isRollingBack) {
             return;
         }
-        isRollingBack = true;
         rollbackCounter.accept(1);
         log.warn(
                 "{} {}: rolling back to leave out a call at index {}: {}",
@@ -270,6 +269,21 @@ final class Recovery {
                 group,
                 decision.call().logIndex(),
                 decision.reason());
+        rollBack();
+    }
+
+    /**
+     * Returns a halted machine to its last commit, of which it can take a checkpoint, and lets it halt again. Without that,
+     * a group whose majority needs the checkpoint could never commit a decision.
+     */
+    void rollBackIfHalted() {
+        if (failure.isPresent() && !isRollingBack) {
+            rollBack();
+        }
+    }
+
+    private void rollBack() {
+        isRollingBack = true;
         leadership.suspend("the machine of " + node.nodeId() + " is being rolled back");
         engine.rollBack(() -> {
             isRollingBack = false;
