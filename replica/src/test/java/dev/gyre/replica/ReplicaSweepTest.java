@@ -12,18 +12,12 @@ import org.junit.jupiter.api.Test;
  * indexes and fencing tokens only rise, a restore yields the state of its backup, and every group serves again.
  */
 class ReplicaSweepTest {
-    private static final Seeds SEEDS = Seeds.of(20, 10_000);
+    private static final Seeds SEEDS = Seeds.of(20, 10_000).pinned(134, 1442);
 
     /** Fewer seeds need not reach every situation. */
     private static final int REPRESENTATIVE_SEEDS = 500;
 
     private final Map<String, Integer> exercised = new ConcurrentHashMap<>();
-
-    /** In this seed, the majority needs a checkpoint of a leader whose machine has halted. */
-    @Test
-    void haltedLeaderProvidesACheckpoint() {
-        assertThat(new OfficeRun(1442).run()).contains("an operator refuses a command");
-    }
 
     @Test
     void guaranteesHoldUnderAllFaultsAndChangesOfMembership() {
