@@ -83,8 +83,9 @@ final class OfficeRun {
     /** Runs the seed, and returns the names of the rare situations that it has reached. */
     Set<String> run() {
         int founders = FOUNDERS.get(Math.floorMod(seed, FOUNDERS.size()));
-        // A group that keeps fewer than three members may have the only copy of an entry on the disk that rots.
-        boolean toleratesRot = founders >= 3 || world.groups().size() == 1;
+        // Rot may leave a node unable to start until it is wiped, which only the operator of a single group does.
+        boolean needsEveryNode = founders < 3 || world.restores();
+        boolean toleratesRot = world.groups().size() == 1 || !needsEveryNode;
         var simulation = Simulation.of(ReplicaProtocol.class, this::replicas)
                 .nodes(founders)
                 .faults(toleratesRot ? EnumSet.allOf(FaultKind.class) : FaultKind.USUAL)

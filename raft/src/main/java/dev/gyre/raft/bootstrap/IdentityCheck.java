@@ -74,7 +74,11 @@ final class IdentityCheck {
         boolean isIntact = stored.damages().isEmpty();
         boolean isNamed = identity.namesGroup();
         use(identity, identity.isCertain() || (hasLog && isIntact && !isNamed));
-        return !hasLog && isIntact && !isNamed && state.hardState().equals(HardState.INITIAL);
+        // Damage to a log that never had an entry must not exempt a wiped node from its inquiry.
+        return !hasLog
+                && (isIntact || core.lacksUpTo().index() == 0)
+                && !isNamed
+                && state.hardState().equals(HardState.INITIAL);
     }
 
     private void use(GroupIdentity identity, boolean certain) {

@@ -154,11 +154,19 @@ final class InquiryTracker {
 
     private Optional<GroupIdentity> accounted(long number) {
         var witnesses = witnesses(number);
+        var members = latestView(witnesses.values()).map(View::members).orElse(assumed);
+        // If no leader can exist without this node, it must not wait for an entry that only a learner has. Such an
+        // entry
+        // is not committed, because every quorum has another voter.
+        boolean ignoresLearners = haveAllVotersAnswered(witnesses) && !members.isQuorum(witnesses::containsKey);
         long term = 0;
         var end = Position.START;
-        for (var answer : witnesses.values()) {
+        for (var witness : witnesses.entrySet()) {
+            var answer = witness.getValue();
             term = Math.max(term, answer.term);
-            end = answer.last.isAtLeastAsUpToDateAs(end) ? answer.last : end;
+            if (answer.last.isAtLeastAsUpToDateAs(end) && (!ignoresLearners || members.isVoter(witness.getKey()))) {
+                end = answer.last;
+            }
         }
         return isLearner(witnesses, term) || haveAllVotersAnswered(witnesses)
                 ? Optional.of(new GroupIdentity(number, true, end, term))

@@ -43,6 +43,16 @@ class InquiryTrackerTest {
     }
 
     @Test
+    void oneOfTwoVotersDoesNotWaitForAnEntryThatOnlyALearnerHas() {
+        var members = new Membership(List.of("n0", "n1"), List.of(), List.of("n2"));
+        var view = new View(1L, members, 1, Map.of(), true, false, true, Founding.NO, Roster.Floor.NONE);
+        inquiry.answered("n1", new RaftPreVoteReply("raft", 1, false, new Here(new Position(23, 1), true, view), 7L));
+        inquiry.answered("n2", new RaftPreVoteReply("raft", 1, false, new Here(new Position(24, 1), true, view), 7L));
+
+        assertThat(inquiry.accounted().orElseThrow().learnsUpTo()).isEqualTo(new Position(23, 1));
+    }
+
+    @Test
     void oneNodeWithALogPreventsFounding() {
         inquiry.answered("n1", withoutLog());
         inquiry.answered("n2", withLog(3, new Position(10, 3)));
