@@ -40,7 +40,7 @@ public final class Engine implements StateAdmin {
     private static final String SIZE_GAUGE = "raft_state_bytes";
     private static final String QUOTA_GAUGE = "raft_state_quota_bytes";
 
-    /** What the engine needs from its user. */
+    /** The callbacks that the user of an engine implements. */
     public interface Driver {
         /** Puts a step of a restore into the log, and returns the result of {@link Engine#applyControl} for it. */
         Promise<Control.Result> propose(Control control);

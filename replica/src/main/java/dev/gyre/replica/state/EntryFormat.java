@@ -21,7 +21,7 @@ import java.util.List;
  * (8 bytes each), a tag for the operation, and its components. The other is a JSON object.
  */
 public final class EntryFormat implements EntryCodec<Entry> {
-    /** What an entry takes at most in addition to the {@linkplain Command#sizeBytes size} of its commands. */
+    /** The maximum size of an entry, excluding the {@linkplain Command#sizeBytes size} of its commands. */
     public static final int OVERHEAD_BYTES = 1 + 4 * Long.BYTES + 1 + 3 * Long.BYTES + 1 + 2 * Integer.BYTES;
 
     private static final byte BINARY = 2;

@@ -35,7 +35,7 @@ final class Ledger {
     private static final long DEFAULT_SESSION_TIMEOUT_NANOS =
             Duration.ofHours(1).toNanos();
 
-    /** What a ledger needs that is not replicated. */
+    /** The settings of a ledger, which are local to a node and are not replicated. */
     record Settings(JsonProtocol json, long historyBytes) {}
 
     final Counters counters = new Counters();
