@@ -96,6 +96,20 @@ class RepairTest {
         }
     }
 
+    /** Damages the last entry alone. The leader's record of the members' progress follows it, and stays intact. */
+    private static void rotInTheLastEntry(Storage storage, int mask) {
+        try (var file = storage.open(files(storage, "raft.log-").getLast())) {
+            var bytes = ByteBuffer.allocate((int) file.size());
+            file.read(0, bytes);
+            int entry = bytes.capacity() - Integer.BYTES;
+            while (bytes.getInt(entry) != VALUE_BYTES) {
+                entry--;
+            }
+            int at = entry + Integer.BYTES + Long.BYTES;
+            file.write(at, ByteBuffer.wrap(new byte[] {(byte) (bytes.get(at) ^ mask)}));
+        }
+    }
+
     private static void propose(SimulationRun<HostMessage> run, int atSeconds, String node, int count) {
         run.after(
                 Duration.ofSeconds(atSeconds),
@@ -148,8 +162,15 @@ class RepairTest {
         }
     }
 
-    @Test
-    void entryThatRottedOnTwoDisksIsTakenFromTheThird() {
+    @ParameterizedTest
+    @ValueSource(strings = {"one bit", "one byte", "everything from the entry on"})
+    void entryThatRottedOnTwoDisksIsTakenFromTheThird(String extent) {
+        Consumer<Storage> damage =
+                switch (extent) {
+                    case "one bit" -> storage -> rotInTheLastEntry(storage, 1);
+                    case "one byte" -> storage -> rotInTheLastEntry(storage, 0xff);
+                    default -> RepairTest::rotAtTheEnd;
+                };
         var probes = new Probe.All(List.of(OPTIONS));
         run(probes, run -> {
             propose(run, 1, "n0", 2);
@@ -157,7 +178,7 @@ class RepairTest {
             run.after(Duration.ofSeconds(5), () -> {
                 run.nodeIds().forEach(node -> run.inject(new Fault.Crash(node)));
                 for (var node : List.of("n0", "n1")) {
-                    damages.put(node, RepairTest::rotAtTheEnd);
+                    damages.put(node, damage);
                     run.inject(new Fault.Restart(node));
                 }
             });

@@ -1,6 +1,7 @@
 package dev.gyre.raft;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.core.Status;
 import java.util.Comparator;
@@ -17,6 +18,7 @@ final class ServiceWorld {
     private final Map<String, Long> counts = new TreeMap<>();
     private final Map<String, GroupOracle> oracles = new TreeMap<>();
     private final Map<String, GroupHost> hosts = new TreeMap<>();
+    private final Map<String, Position> bestEnds = new TreeMap<>();
     /** The nodes whose last start failed. */
     private final Set<String> refused = new TreeSet<>();
 
@@ -56,7 +58,7 @@ final class ServiceWorld {
         if (node.equals(dead)) {
             throw new StorageException(StorageException.Kind.FAILED, node + " is dead for good");
         }
-        hosts.put(node, host);
+        Optional.ofNullable(hosts.put(node, host)).ifPresent(this::recordEnds);
         refused.remove(node);
         count("lives");
         return ++lives;
@@ -64,7 +66,7 @@ final class ServiceWorld {
 
     void diesForGood(String node) {
         dead = node;
-        hosts.remove(node);
+        Optional.ofNullable(hosts.remove(node)).ifPresent(this::recordEnds);
         refused.add(node);
         count("dead for good");
     }
@@ -86,7 +88,7 @@ final class ServiceWorld {
      * Records that a node has refused to start on its files. It takes no part until its next start, if there is one.
      */
     void refused(String node) {
-        hosts.remove(node);
+        Optional.ofNullable(hosts.remove(node)).ifPresent(this::recordEnds);
         refused.add(node);
         count("refused to start");
     }
@@ -124,11 +126,36 @@ final class ServiceWorld {
             count("groups without a whole quorum");
             return true;
         }
-        if (lacking > hosts.size() / 2) {
+        if (lacking > hosts.size() / 2 && !hasIntactCopy(group)) {
             count("groups beyond repair");
             return true;
         }
         return false;
+    }
+
+    /**
+     * Returns whether an undamaged node has the best log that any node has written. This does not rely on what the
+     * damaged nodes believe that they have lost, because an excessive belief is a bug.
+     */
+    private boolean hasIntactCopy(String group) {
+        var best = bestEnds.getOrDefault(group, Position.START);
+        return hosts.values().stream()
+                .map(host -> host.raft(group))
+                .filter(raft -> raft.isRunning() && raft.problems().isEmpty())
+                .anyMatch(raft -> raft.status().core().last().isAtLeastAsUpToDateAs(best));
+    }
+
+    /** Records how far the logs of a node's incarnation have reached, before the next one replaces it. */
+    private void recordEnds(GroupHost host) {
+        for (var group : plan.groups()) {
+            var raft = host.raft(group);
+            if (raft.isRunning()) {
+                bestEnds.merge(
+                        group,
+                        raft.status().core().last(),
+                        (one, other) -> one.isAtLeastAsUpToDateAs(other) ? one : other);
+            }
+        }
     }
 
     // ---- at last

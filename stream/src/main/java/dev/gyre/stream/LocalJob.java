@@ -302,6 +302,7 @@ public final class LocalJob implements AutoCloseable {
                 failure -> permanentFailure = new JobException(job.name(), failure));
         var local = settings.data.map(LocalSettings.defaults()::dataIn).orElse(LocalSettings.defaults());
         host = LocalHost.of(settings.maxWorkers, local);
+        host.onFailure(failure -> lifecycle.workerStopped(failure.nodeId(), failure.cause()));
         client = host.client(JobMessage.class);
         leader = host.sender(LEADER, JobMessage.class);
         // Start the leader last: a node that it cannot reach at first is not contacted again for seconds.

@@ -33,6 +33,9 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     private long validBytes;
     private long lastBatchOffset;
     private int segmentsBeforeGap;
+    /** The sequence number of the last damaged batch, or {@link Long#MAX_VALUE} until a valid batch follows it. */
+    private long lastDamagedBatch = Long.MAX_VALUE;
+
     private DurabilityPledge pledge = DurabilityPledge.NONE;
     private Position lacksUpTo = Position.START;
     private boolean isSnapshotLost;
@@ -81,7 +84,12 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
 
     /** Returns the last position that this node may have acknowledged. */
     private Position acknowledgedEnd() {
-        boolean isShort = pledge.batch() > scanner.sequence();
+        if (!damages.isEmpty() && pledge.batch() > 0 && pledge.batch() >= sequence()) {
+            return pledge.acknowledgedEnd(); // exact, whereas the records around the damage give only a bound
+        }
+        // If no entry follows the damage, a pledge that covers the damaged batch shows where the log ended.
+        boolean isShort = pledge.batch() > scanner.sequence()
+                || (!replay.isEndKnown() && pledge.batch() >= lastDamagedBatch);
         var pledged = isShort ? pledge.acknowledgedEnd() : pledge.lacksUpTo();
         if (!replay.isEndKnown() && !isShort) {
             // The end is unknown, but not after this term. The leader of a later term has every committed entry.
@@ -137,6 +145,7 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     public void gap(long last, long first) {
         if (!segments.isEmpty()) {
             segmentsBeforeGap = segments.size();
+            lastDamagedBatch = Long.MAX_VALUE;
             replay.damaged();
         }
     }
@@ -160,6 +169,9 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     @Override
     public void batch(long first, int offset, Frame frame) {
         boolean isFirst = frame.sequence() == first;
+        if (lastDamagedBatch == Long.MAX_VALUE) {
+            lastDamagedBatch = frame.sequence() - 1;
+        }
         replay.apply(frame.payload(), isFirst);
         if (isFirst) {
             segments.set(segments.size() - 1, new Segment(first, replay.startIndex()));
@@ -171,6 +183,7 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     @Override
     public void damage(long first, int offset, String what) {
         damaged(first, offset, what);
+        lastDamagedBatch = Long.MAX_VALUE;
         replay.damaged();
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.stream.local;
 
+import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.Decision;
@@ -43,6 +44,7 @@ public final class JobLifecycle {
     private volatile boolean isCheckingRestore;
     private volatile boolean restoresState;
     private volatile boolean wasComplete;
+    private volatile boolean hasFailed;
     private volatile @Nullable RuntimeException workerFailure;
     private volatile Optional<RuntimeException> snapshotFailure = Optional.empty();
 
@@ -161,7 +163,23 @@ public final class JobLifecycle {
         completed.abandon();
     }
 
+    /** Fails the job because a worker's thread has ended abruptly. Nothing in this process would start it again. */
+    public void workerStopped(String node, Throwable cause) {
+        if (!hasFailed) {
+            var reason = cause instanceof StorageException ? cause.getMessage() : cause.toString();
+            failPermanently(new PermanentFailure(node, "is a worker that has stopped: " + reason, cause));
+            releaseStart();
+        }
+    }
+
+    private void releaseStart() {
+        while (registered.getCount() > 0) {
+            registered.countDown();
+        }
+    }
+
     private void failPermanently(PermanentFailure failure) {
+        hasFailed = true;
         onPermanentFailure.accept(failure);
         restoreCheck.end();
         stopped.reach();
@@ -185,9 +203,7 @@ public final class JobLifecycle {
             var refused = gate.refusal(own, adopted);
             if (refused.isPresent()) {
                 refusal = refused.get();
-                while (registered.getCount() > 0) {
-                    registered.countDown();
-                }
+                releaseStart();
             }
             return refused.isEmpty();
         }

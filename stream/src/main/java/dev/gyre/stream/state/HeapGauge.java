@@ -43,6 +43,9 @@ final class HeapGauge {
 
     private final Heap heap;
     private boolean hasReserve;
+    /** Whether the heap has stayed exhausted since an alarm. A new reserve would take the room for reporting that. */
+    private boolean isExhausted;
+
     private @Nullable Reading fullSince;
     private long alarms;
 
@@ -53,8 +56,8 @@ final class HeapGauge {
 
         Reading read();
 
-        /** Sets memory aside, which the JVM frees when it has no other. */
-        void reserve();
+        /** Sets memory aside, which the JVM frees when it has no other. Returns false if there is no room. */
+        boolean reserve();
 
         boolean isReserveFreed();
     }
@@ -76,11 +79,17 @@ final class HeapGauge {
         double used = heap.used();
         if (hasReserve && heap.isReserveFreed()) {
             hasReserve = false;
-            alarms += used >= EXHAUSTED ? 1 : 0;
+            if (used >= EXHAUSTED) {
+                raiseAlarm();
+            }
         }
-        if (!hasReserve && used >= HALF_FULL && used < EXHAUSTED) {
-            heap.reserve();
-            hasReserve = true;
+        isExhausted &= used >= EXHAUSTED;
+        // One collection can take the heap from less than half full to nearly full, so there is no upper bound here.
+        if (!hasReserve && !isExhausted && used >= HALF_FULL) {
+            hasReserve = heap.reserve();
+            if (!hasReserve) {
+                raiseAlarm();
+            }
         }
         if (used < FULL) {
             fullSince = null;
@@ -88,6 +97,11 @@ final class HeapGauge {
             measureCollections();
         }
         return alarms;
+    }
+
+    private void raiseAlarm() {
+        isExhausted = true;
+        alarms++;
     }
 
     private void measureCollections() {
@@ -143,12 +157,17 @@ final class HeapGauge {
          * much of the heap is garbage. There the {@link OutOfMemoryError} itself is the only sure sign.
          */
         @Override
-        public void reserve() {
+        public boolean reserve() {
             if (ManagementFactory.getGarbageCollectorMXBeans().stream().anyMatch(Jvm::isConcurrent)) {
-                return;
+                return true;
             }
             int bytes = (int) Math.min(MAX_RESERVE_BYTES, runtime.maxMemory() / HEAP_PER_RESERVE);
-            reserve = new SoftReference<>(new byte[bytes]);
+            try {
+                reserve = new SoftReference<>(new byte[bytes]);
+                return true;
+            } catch (OutOfMemoryError noRoom) {
+                return false;
+            }
         }
 
         @Override

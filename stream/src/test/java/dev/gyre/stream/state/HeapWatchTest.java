@@ -31,8 +31,9 @@ class HeapWatchTest {
         }
 
         @Override
-        public void reserve() {
-            hasReserve = true;
+        public boolean reserve() {
+            hasReserve = used < 0.98;
+            return hasReserve;
         }
 
         @Override
@@ -84,6 +85,20 @@ class HeapWatchTest {
         heap.hasReserve = false;
         assertThat(examine(0.6, 1, 2, 0)).isZero();
         assertThat(heap.hasReserve).isTrue();
+    }
+
+    @Test
+    void aHeapThatFillsBetweenTwoCollectionsStillRaisesAnAlarm() {
+        examine(0.38, 0, 1, 0);
+        assertThat(examine(0.86, 1, 2, 0)).isZero();
+        heap.hasReserve = false;
+        assertThat(examine(0.95, 2, 3, 0)).isOne();
+        assertThat(heap.hasReserve).as("the room is left for reporting").isFalse();
+    }
+
+    @Test
+    void aHeapWithoutRoomForTheReserveRaisesAnAlarm() {
+        assertThat(examine(0.99, 0, 1, 0)).isOne();
     }
 
     @Test
