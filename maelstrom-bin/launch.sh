@@ -405,6 +405,10 @@ gyre_start() {
     else
         set -- -cp "$class_path" "$main" "$@"
     fi
+    # Without a locale, the JVM would take its arguments and file names for ASCII.
+    case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
+        C | POSIX) export LC_ALL=C.UTF-8 ;;
+    esac
     set -f # the options are split into words, but are not file patterns
     gyre_choose_collector
     # shellcheck disable=SC2086

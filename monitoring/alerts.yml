@@ -126,3 +126,39 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} has seen more than three leaders of group {{ $labels.of }} in 15 minutes."
           description: "Check the times of fsync and of garbage collection."
+      - alert: GyreNodeStalled
+        expr: >-
+          gyre_stalled_seconds{of!="snapshot"} > 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "The {{ $labels.of }} of node {{ $labels.node }} makes no progress."
+          description: "The problems in the node's status say what to check. Do not stop another node meanwhile."
+      - alert: GyreRaftSnapshotStalled
+        expr: >-
+          gyre_stalled_seconds{of="snapshot"} > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.node }} does not complete a snapshot, and its log keeps growing."
+          description: "The problems in the node's status name the group."
+      - alert: GyreNodeNotReady
+        expr: >-
+          gyre_ready == 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Node {{ $labels.node }} has not been ready for five minutes."
+          description: "Its /health/ready gives the reasons."
+      - alert: GyreNodeHasProblems
+        expr: >-
+          gyre_problems > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Node {{ $labels.node }} needs an operator's attention."
+          description: "Its status lists the problems, such as a damaged file, a full store or an expiring certificate."

@@ -40,6 +40,10 @@ module dev.gyre.core {
     exports dev.gyre.core.harness to
             dev.gyre.junit,
             dev.gyre.maelstrom;
+    exports dev.gyre.core.health to
+            dev.gyre.net,
+            dev.gyre.raft,
+            dev.gyre.stream;
     exports dev.gyre.core.host.realtime to
             dev.gyre.net;
     exports dev.gyre.core.loop to

@@ -109,10 +109,10 @@ public final class AdminCli {
             new Command("members", "print a table of all members, with their addresses", AdminCommands::members, true),
             new Command(
                     "add-node ID [HOST:PORT]",
-                    "add a node that was started with --join",
+                    "add a node that was started with --cluster-state existing",
                     AdminCommands::addNode,
                     false),
-            new Command("remove-node ID", "remove a member", AdminCommands::removeNode, false),
+            new Command("remove-node ID", "remove a member, or cancel its addition", AdminCommands::removeNode, false),
             new Command("transfer ID", "make another member the leader", AdminCommands::transfer, false),
             DRAIN,
             UNDRAIN,
@@ -191,7 +191,7 @@ public final class AdminCli {
 
     /** Runs a command with the environment and the standard streams of this process, and returns its exit code. */
     public int run(String... args) {
-        return run(List.of(args), System.getenv(), System.out, System.err);
+        return run(List.of(args), System.getenv(), StandardOutput.of(System.out), System.err);
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.gyre.net;
 
 import dev.gyre.core.Authorizer;
+import dev.gyre.core.health.Health;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -41,6 +42,7 @@ public final class NetOptions {
         Optional<Path> tlsClientCa = Optional.empty();
         OptionalInt maxConnections = OptionalInt.empty();
         Duration idleTimeout = Duration.ZERO;
+        Duration stallTimeout = Health.DEFAULT_STALL_TIMEOUT;
         Authorizer authorizer = Authorizer.BY_ROLE;
     }
 
@@ -57,6 +59,7 @@ public final class NetOptions {
         copy.tlsClientCa = values.tlsClientCa;
         copy.maxConnections = values.maxConnections;
         copy.idleTimeout = values.idleTimeout;
+        copy.stallTimeout = values.stallTimeout;
         copy.authorizer = values.authorizer;
         change.accept(copy);
         return new NetOptions(copy);
@@ -196,6 +199,30 @@ public final class NetOptions {
             throw new IllegalArgumentException("the idle timeout must not be negative, but was " + timeout);
         }
         return with(next -> next.idleTimeout = timeout);
+    }
+
+    /**
+     * Returns how long the node's thread or disk may hang before the node is not ready.
+     *
+     * @since 0.3.0
+     */
+    public Duration stallTimeout() {
+        return values.stallTimeout;
+    }
+
+    /**
+     * Returns a copy with the time for which the node's thread or disk may hang before the node is not ready. The limits
+     * for the other watched parts, and for the liveness probe, are multiples of it. The default is 5 seconds. The flag
+     * is {@code --stall-timeout}.
+     *
+     * @throws IllegalArgumentException unless the timeout is from a second to a day
+     * @since 0.3.0
+     */
+    public NetOptions withStallTimeout(Duration timeout) {
+        if (timeout.compareTo(Duration.ofSeconds(1)) < 0 || timeout.compareTo(Duration.ofDays(1)) > 0) {
+            throw new IllegalArgumentException("the stall timeout must be from a second to a day, but was " + timeout);
+        }
+        return with(next -> next.stallTimeout = timeout);
     }
 
     /** Returns the authorizer of client requests. */

@@ -30,11 +30,12 @@ class AdmittingGroupTest {
     /** Nodes whose disks are empty when they are started next. */
     private final Set<String> emptied = new TreeSet<>();
 
+    private RaftOptions<HostPut> options = OPTIONS;
     private Probe.All probes = new Probe.All(List.of());
 
     private void play(long seed, int nodes, Set<FaultKind> faults, Scenario<HostMessage> scenario) {
         emptied.clear();
-        probes = new Probe.All(List.of(OPTIONS));
+        probes = new Probe.All(List.of(options));
         probes.before = node -> {
             if (emptied.remove(node.nodeId())) {
                 node.storage().list().forEach(node.storage()::delete);
@@ -138,6 +139,41 @@ class AdmittingGroupTest {
         assertThat(probes.at("n0").raft().isRunning()).isFalse();
         assertThat(probes.at("n1").raft().isRunning()).isFalse();
         assertThat(probes.at("n2").raft().status().core().leadership().leader()).isEqualTo(Optional.empty());
+    }
+
+    @Test
+    void removedNodeStaysOutUntilItIsAdded() {
+        play(1, 3, EnumSet.noneOf(FaultKind.class), run -> {
+            run.after(Duration.ofSeconds(1), () -> probes.leader().raft().removeMember("n2"));
+            run.after(Duration.ofSeconds(2), () -> propose(run, "n0"));
+            run.after(Duration.ofSeconds(3), () -> loseDisk(run, "n2"));
+            run.after(Duration.ofSeconds(9), () -> {
+                assertThat(members().all()).containsExactly("n0", "n1");
+                assertThat(probes.at("n2").raft().isRunning()).isFalse();
+                probes.leader().raft().addMember("n2", Optional.empty());
+            });
+        });
+        agree(1, 10);
+        assertThat(members().voters()).containsExactly("n0", "n1", "n2");
+    }
+
+    @Test
+    void removalOfASpareOutlastsRestarts() {
+        options = OPTIONS.members(Membership.of(List.of("n0", "n1")));
+        play(1, 3, EnumSet.noneOf(FaultKind.class), run -> {
+            run.inject(new Fault.Crash("n2"));
+            run.after(Duration.ofSeconds(1), () -> run.inject(new Fault.Restart("n2")));
+            run.after(Duration.ofSeconds(3), () -> {
+                assertThat(members().learners()).containsExactly("n2");
+                probes.leader().raft().removeMember("n2");
+            });
+            run.after(Duration.ofSeconds(4), () -> {
+                List.of("n0", "n1").forEach(node -> run.inject(new Fault.Crash(node)));
+                List.of("n0", "n1").forEach(node -> run.inject(new Fault.Restart(node)));
+            });
+            run.after(Duration.ofSeconds(6), () -> loseDisk(run, "n2"));
+        });
+        assertThat(members().all()).containsExactly("n0", "n1");
     }
 
     @Test

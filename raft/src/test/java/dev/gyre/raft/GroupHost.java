@@ -207,6 +207,11 @@ final class GroupHost implements Service<HostMessage, Runnable> {
         }
     }
 
+    /** Returns whether a group was added, which is not so if the node has refused to start. */
+    boolean has(String group) {
+        return groups.containsKey(group);
+    }
+
     HostView view(String group) {
         return of(group).view;
     }

@@ -119,10 +119,31 @@ class IdentityTest {
             propose(run, 10, "n2", 1);
         });
         assertThat(committed("n0")).isEmpty();
-        assertThat(committed("n1")).hasSize(2);
-        assertThat(committed("n2")).hasSize(2);
+        assertThat(committed("n1")).as("no write is accepted while n0 runs").hasSize(1);
+        assertThat(committed("n2")).hasSize(1);
         assertThat(problems("n0")).singleElement().asString().contains("ANOTHER GROUP", "n0");
         assertThat(problems("n1")).singleElement().asString().contains("ANOTHER GROUP", "n0");
+    }
+
+    @Test
+    void groupServesAgainOnceTheNodeOfTheOtherGroupIsWiped() {
+        run(run -> {
+            propose(run, 1, "n0", 3);
+            at(run, 3, () -> {
+                crash(run, "n0", "n1", "n2");
+                emptied.addAll(List.of("n1", "n2"));
+                start(run, "n1", "n2");
+            });
+            at(run, 6, () -> start(run, "n0"));
+            at(run, 8, () -> {
+                crash(run, "n0");
+                emptied.add("n0");
+                start(run, "n0");
+            });
+            propose(run, 10, "n2", 1);
+        });
+        assertThat(committed("n0")).hasSize(1);
+        assertThat(problems("n1")).isEmpty();
     }
 
     @Test

@@ -49,6 +49,7 @@ final class Probe implements Service<HostMessage, Runnable> {
 
         Probe leader() {
             return byNode.values().stream()
+                    .filter(probe -> probe.raft().isRunning())
                     .filter(probe -> probe.raft().status().core().leadership().role() == RoleName.LEADER)
                     .reduce((one, other) -> {
                         throw new AssertionError("two lead");

@@ -165,12 +165,11 @@ class RepairTest {
     @ParameterizedTest
     @ValueSource(strings = {"one bit", "one byte", "everything from the entry on"})
     void entryThatRottedOnTwoDisksIsTakenFromTheThird(String extent) {
-        Consumer<Storage> damage =
-                switch (extent) {
-                    case "one bit" -> storage -> rotInTheLastEntry(storage, 1);
-                    case "one byte" -> storage -> rotInTheLastEntry(storage, 0xff);
-                    default -> RepairTest::rotAtTheEnd;
-                };
+        Consumer<Storage> damage = switch (extent) {
+            case "one bit" -> storage -> rotInTheLastEntry(storage, 1);
+            case "one byte" -> storage -> rotInTheLastEntry(storage, 0xff);
+            default -> RepairTest::rotAtTheEnd;
+        };
         var probes = new Probe.All(List.of(OPTIONS));
         run(probes, run -> {
             propose(run, 1, "n0", 2);

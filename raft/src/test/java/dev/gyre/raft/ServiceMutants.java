@@ -144,7 +144,7 @@ final class ServiceMutants {
             new Mutant(
                     "leaders of another group are followed",
                     "bootstrap/IdentityCheck",
-                    "reportStranger(src, other);\n        }\n        return false;",
+                    "reportStranger(src, other, isFromLeader && number >= 0);\n        }\n        return false;",
                     "}\n        return true;"),
             new Mutant(
                     "votes though its log is gone",

@@ -148,11 +148,10 @@ final class ServiceWorld {
     /** Records how far the logs of a node's incarnation have reached, before the next one replaces it. */
     private void recordEnds(GroupHost host) {
         for (var group : plan.groups()) {
-            var raft = host.raft(group);
-            if (raft.isRunning()) {
+            if (host.has(group) && host.raft(group).isRunning()) {
                 bestEnds.merge(
                         group,
-                        raft.status().core().last(),
+                        host.raft(group).status().core().last(),
                         (one, other) -> one.isAtLeastAsUpToDateAs(other) ? one : other);
             }
         }

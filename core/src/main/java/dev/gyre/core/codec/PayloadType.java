@@ -2,11 +2,13 @@ package dev.gyre.core.codec;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import dev.gyre.core.RefusesUnknownFields;
 import dev.gyre.core.Role;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +29,7 @@ public final class PayloadType<M> {
     private final Class<? extends M> payloadClass;
     private final Optional<Role> requiredRole;
     private final boolean isEmpty;
+    private final boolean isStrict;
     private final Optional<FlatRecord> flat;
     private final @Nullable CompactForm<Object> compactForm;
     private volatile @Nullable ObjectReader reader;
@@ -36,6 +39,7 @@ public final class PayloadType<M> {
         this.name = name;
         this.requiredRole = requiredRole;
         this.payloadClass = payloadClass;
+        this.isStrict = payloadClass.isAnnotationPresent(RefusesUnknownFields.class);
         this.flat = FlatRecord.of(payloadClass);
         this.isEmpty = payloadClass.getRecordComponents().length == 0;
         this.compactForm = compactFormOf(payloadClass);
@@ -117,7 +121,7 @@ public final class PayloadType<M> {
      * @throws MalformedPayload if the body is not JSON or does not match the record
      */
     M read(byte[] json, int from, int length) throws MalformedPayload {
-        if (flat.isPresent()) {
+        if (flat.isPresent() && !isStrict) {
             var payload = FlatRecordReader.read(flat.get(), json, from, length);
             if (payload != null) {
                 return payloadClass.cast(payload);
@@ -125,6 +129,9 @@ public final class PayloadType<M> {
         }
         var own = reader();
         try {
+            if (isStrict) {
+                KnownFields.check(this, json, from, length);
+            }
             return payloadClass.cast(own.readValue(json, from, length));
         } catch (JsonMappingException e) {
             throw new MalformedPayload("invalid \"" + name() + "\": " + JacksonErrorExplainer.explain(e));
@@ -139,7 +146,7 @@ public final class PayloadType<M> {
     private ObjectReader reader() {
         var made = reader;
         if (made == null) {
-            made = Json.MAPPER.readerFor(payloadClass);
+            made = Json.MAPPER.readerFor(payloadClass).with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
             reader = made;
         }
         return made;

@@ -52,7 +52,9 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
     private final Consumer<Runnable> syncs;
     private final Consumer<Runnable> loop;
     private final FolderLock lock;
+    private final OpenFiles openFiles;
     private volatile boolean hasFailed;
+    private volatile Optional<String> loss = Optional.empty();
 
     /**
      * Opens and locks a folder, creating it if necessary.
@@ -66,6 +68,28 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
         this.syncs = syncs;
         this.loop = loop;
         this.lock = lock(folder);
+        this.openFiles = new OpenFiles(folder);
+        openFiles.add(LOCK);
+    }
+
+    /**
+     * Checks that the open files are still in the folder, and returns a description if one is not. The operating system
+     * would go on accepting writes to it, and discard them when the process ends, so all later syncs fail. Any thread
+     * may call this.
+     */
+    public Optional<String> checkFiles() {
+        if (loss.isEmpty()) {
+            loss = openFiles
+                    .findMissing()
+                    .map(file -> file + " has been deleted or replaced while the node was using it, so what is"
+                            + " written to it is lost when the node stops. Restore the folder, or start the node on"
+                            + " an empty one if other members have the data");
+        }
+        return loss;
+    }
+
+    void closed(OpenFiles.Entry file) {
+        openFiles.remove(file);
     }
 
     private static FolderLock lock(Path folder) {
@@ -153,7 +177,8 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
     public StorageFile open(String name) {
         var file = folder.resolve(Storage.checkName(name));
         try {
-            return new DirectoryStorageFile(this, file, openChannel(file));
+            var channel = openChannel(file);
+            return new DirectoryStorageFile(this, file, channel, openFiles.add(name));
         } catch (IOException e) {
             throw failure(file, "cannot be opened", e);
         }
@@ -162,6 +187,8 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
     @Override
     public void rename(String from, String to) {
         var source = folder.resolve(Storage.checkName(from));
+        openFiles.remove(from);
+        openFiles.remove(to);
         try {
             Files.move(
                     source,
@@ -178,6 +205,7 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
     @Override
     public void delete(String name) {
         var file = folder.resolve(Storage.checkName(name));
+        openFiles.remove(name);
         try {
             Files.delete(file);
         } catch (NoSuchFileException e) {
@@ -227,6 +255,10 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
 
     /** Performs a sync on the calling thread, which may be any thread, and returns its outcome. */
     Outcome<Synced> outcome(Path what, Force force) {
+        var lost = loss;
+        if (lost.isPresent()) {
+            return unknown(lost.get());
+        }
         if (hasFailed) {
             return unknown(what + " was not synced: an earlier sync failed, so later syncs cannot be trusted");
         }

@@ -14,12 +14,15 @@ final class DirectoryStorageFile implements ForceableFile {
     private final DirectoryStorage storage;
     private final Path path;
     private final FileChannel channel;
+    private final OpenFiles.Entry entry;
     private long size;
 
-    DirectoryStorageFile(DirectoryStorage storage, Path path, FileChannel channel) throws IOException {
+    DirectoryStorageFile(DirectoryStorage storage, Path path, FileChannel channel, OpenFiles.Entry entry)
+            throws IOException {
         this.storage = storage;
         this.path = path;
         this.channel = channel;
+        this.entry = entry;
         this.size = channel.size();
     }
 
@@ -93,6 +96,7 @@ final class DirectoryStorageFile implements ForceableFile {
 
     @Override
     public void close() {
+        storage.closed(entry);
         try {
             channel.close();
         } catch (IOException e) {

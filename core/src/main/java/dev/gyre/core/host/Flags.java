@@ -77,6 +77,7 @@ public final class Flags {
 
     private Flags(Mode mode, String... args) {
         var all = List.of(args);
+        requireDecoded(all);
         int end = mode == Mode.COMMAND ? all.indexOf("--") : -1;
         this.mode = mode;
         words = end < 0 ? all : all.subList(0, end);
@@ -89,6 +90,24 @@ public final class Flags {
                 if (flag != null && (flag.scope() == Scope.EVERY_HOST || (isNetwork && RESERVED.contains(flag)))) {
                     taken.set(i, i + argument.wordsAs(flag));
                 }
+            }
+        }
+    }
+
+    /**
+     * Checks that the JVM could decode a command line. It replaces the bytes that are invalid in the locale's encoding
+     * without a warning, so that different words would become the same.
+     *
+     * @throws IllegalArgumentException if a word contains the replacement character U+FFFD
+     * @since 0.3.0
+     */
+    public static void requireDecoded(List<String> words) {
+        for (int i = 0; i < words.size(); i++) {
+            if (words.get(i).indexOf('\uFFFD') >= 0) {
+                throw new IllegalArgumentException("argument " + (i + 1)
+                        + " is not valid text in the locale's encoding, "
+                        + System.getProperty("native.encoding") + ", so it has not arrived unchanged. Set a locale that"
+                        + " matches it, such as LC_ALL=C.UTF-8");
             }
         }
     }

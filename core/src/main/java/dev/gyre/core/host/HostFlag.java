@@ -25,7 +25,13 @@ enum HostFlag {
     INSECURE(Scope.NETWORK, Value.NONE, "allow listening beyond this machine without TLS"),
     MAX_CONNECTIONS(Scope.SHARED, Value.COUNT, "the limit on open client connections"),
     IDLE_TIMEOUT(Scope.SHARED, Value.SECONDS, "close client connections that are idle this long"),
+    STALL_TIMEOUT(Scope.SHARED, Value.SECONDS, "how long the thread or the disk may hang before the node is not ready"),
     STOP_TIMEOUT(Scope.NETWORK, Value.SECONDS, "how long a graceful shutdown may take"),
+    CLUSTER_STATE(Scope.SHARED, Value.STATE, "whether a node without data may found a Raft group"),
+    RAFT_ELECTION_TIMEOUT(Scope.SHARED, Value.DURATION, "the shortest silence after which a leader is replaced"),
+    RAFT_HEARTBEAT(Scope.SHARED, Value.DURATION, "the time between a leader's heartbeats"),
+    RAFT_REQUEST_TIMEOUT(Scope.SHARED, Value.DURATION, "how long a write or a read may take"),
+    RAFT_CATCH_UP_TIMEOUT(Scope.SHARED, Value.DURATION, "how long a new member may take to catch up"),
     CONFIG(Scope.NETWORK, Value.FILE, "a file of name=value lines with these settings"),
     SERVICE_FLAGS(Scope.EVERY_HOST, Value.NAMES, "flags that belong to the service although they resemble these"),
     JOIN(Scope.SERVICE, Value.NONE, ""),
@@ -57,6 +63,8 @@ enum HostFlag {
         FOLDER("FOLDER", ".+"),
         COUNT("N", "[1-9]\\d*"),
         SECONDS("SECONDS", "\\d+"),
+        DURATION("DURATION", "[1-9]\\d*(ms|s|m)"),
+        STATE("new|existing", "new|existing"),
         SIZE("SIZE", "\\d.*");
 
         private final String label;
@@ -96,6 +104,11 @@ enum HostFlag {
         return value;
     }
 
+    /** Returns whether Raft reads this setting, which it finds among the service's arguments. */
+    boolean isForRaft() {
+        return this == CLUSTER_STATE || key.startsWith("raft-");
+    }
+
     /** Returns the name in a configuration file, such as {@code data-dir}. */
     String key() {
         return key;
@@ -130,7 +143,7 @@ enum HostFlag {
                 Each of these flags can also be a variable (GYRE_DATA_DIR) or a line of the --config file (data-dir=...):
                 """);
         for (var flag : settings()) {
-            help.append("  %-26s %s\n".formatted(flag.flag() + " " + flag.value.label, flag.purpose));
+            help.append("  %-33s %s\n".formatted(flag.flag() + " " + flag.value.label, flag.purpose));
         }
         return help.toString();
     }

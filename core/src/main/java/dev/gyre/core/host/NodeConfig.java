@@ -66,6 +66,7 @@ public final class NodeConfig {
             readEnvironment();
             readFlags();
             settings.replaceAll(this::resolve);
+            settings.forEach(this::passOnToRaft);
         }
     }
 
@@ -182,6 +183,17 @@ public final class NodeConfig {
         return words.stream()
                 .filter(word -> !word.equals(flag.flag()) && !word.startsWith(flag.flag() + "="))
                 .toList();
+    }
+
+    /** Adds a setting of the file or the environment to the service's arguments. A flag is there already. */
+    private void passOnToRaft(HostFlag flag, Setting setting) {
+        if (flag.isForRaft() && isNetwork && find(flag, words, Map.of()).isEmpty()) {
+            if (!flag.value().fits(setting.value())) {
+                throw new IllegalArgumentException(
+                        setting.origin() + " takes " + flag.value().label() + ", not \"" + setting.value() + "\"");
+            }
+            serviceArguments.addAll(List.of(flag.flag(), setting.value()));
+        }
     }
 
     private void list(String names) {

@@ -2,17 +2,20 @@ package dev.gyre.core.loop;
 
 import dev.gyre.core.Message;
 import dev.gyre.core.PeerDirectory;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Tracks membership in the same way on every host, and leaves addresses to the host's own directory. */
-final class MemberDirectory implements PeerDirectory {
+final class MemberDirectory implements PeerDirectory, Arrivals {
     private final HostPort port;
+    private final List<Consumer<String>> arrivalListeners = new ArrayList<>();
     private final Supplier<@Nullable Message<?>> request;
     private final Map<String, List<String>> membersByGroup = new HashMap<>();
 
@@ -23,6 +26,15 @@ final class MemberDirectory implements PeerDirectory {
     MemberDirectory(HostPort port, Supplier<@Nullable Message<?>> request) {
         this.port = port;
         this.request = request;
+    }
+
+    @Override
+    public void listen(Consumer<String> listener) {
+        arrivalListeners.add(listener);
+    }
+
+    void arriving(String peer) {
+        arrivalListeners.forEach(listener -> listener.accept(peer));
     }
 
     @Override

@@ -273,6 +273,11 @@ public final class NodeLoop {
         deliverSignals();
     }
 
+    /** Reports that data is still arriving from a peer; see {@link Arrivals}. Call this within {@link #perform}. */
+    public void arriving(String peer) {
+        members.arriving(peer);
+    }
+
     void signal(Runnable delivery) {
         if (signals.size() >= MAX_SIGNALS) {
             throw new IllegalStateException(

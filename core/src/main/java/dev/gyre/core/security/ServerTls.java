@@ -149,6 +149,15 @@ public final class ServerTls {
         return CertificateNames.nodeIds(current().own());
     }
 
+    /**
+     * Returns the node's own certificate, after reloading it if its file has changed.
+     *
+     * @since 0.3.0
+     */
+    public X509Certificate certificate() {
+        return current().own();
+    }
+
     Loaded current() {
         return loaded.get();
     }

@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.loop.Arrivals;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
@@ -10,17 +11,21 @@ final class NarrowPipe {
     private final Timeline timeline;
     private final long bytesPerSecond;
     private final Queue<Transmission> queue = new ArrayDeque<>();
+    private final Runnable onProgress;
     private long busyUntilNanos;
+    private boolean isReporting;
 
     private record Transmission(Timeline.Handle end, Runnable delivery) {}
 
-    NarrowPipe(Timeline timeline, long bytesPerSecond) {
+    /** @param onProgress runs at intervals while the pipe stays busy, as {@link Arrivals} describes */
+    NarrowPipe(Timeline timeline, long bytesPerSecond, Runnable onProgress) {
         if (bytesPerSecond < 1) {
             throw new IllegalArgumentException(
                     "a link's bandwidth must be at least 1 byte per second, but was " + bytesPerSecond);
         }
         this.timeline = timeline;
         this.bytesPerSecond = bytesPerSecond;
+        this.onProgress = onProgress;
     }
 
     /** Runs {@code delivery} when this message and all before it have been transmitted. */
@@ -29,6 +34,18 @@ final class NarrowPipe {
         busyUntilNanos = Math.max(busyUntilNanos, timeline.nowNanos()) + nanos;
         queue.add(new Transmission(
                 timeline.at(busyUntilNanos, () -> queue.remove().delivery.run()), delivery));
+        if (!isReporting && busyUntilNanos - timeline.nowNanos() > Arrivals.INTERVAL_NANOS) {
+            isReporting = true;
+            timeline.after(Arrivals.INTERVAL_NANOS, this::report);
+        }
+    }
+
+    private void report() {
+        isReporting = !queue.isEmpty();
+        if (isReporting) {
+            onProgress.run();
+            timeline.after(Arrivals.INTERVAL_NANOS, this::report);
+        }
     }
 
     /** Delivers all waiting messages now. */

@@ -8,11 +8,13 @@ import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageException.Kind;
 import dev.gyre.core.StorageFile;
+import dev.gyre.core.health.Watch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,6 +48,8 @@ final class SimulatedDisk {
     private boolean isFull;
     private boolean isFailing;
     private boolean isHung;
+    /** The watch of the incarnation that has mounted this disk. */
+    private Optional<Watch> watch = Optional.empty();
 
     /** The creation, renaming or deletion of a file. */
     @FunctionalInterface
@@ -71,6 +75,12 @@ final class SimulatedDisk {
         this.timeline = timeline;
         this.random = random;
         this.observer = observer;
+    }
+
+    /** Reports the progress of syncs to a watch of the current incarnation. */
+    Storage mount(Incarnation incarnation, Watch syncs) {
+        watch = Optional.of(syncs);
+        return mount(incarnation);
     }
 
     /** Returns the view of the disk for one incarnation of the node. */
@@ -258,7 +268,12 @@ final class SimulatedDisk {
     private void begin(Runnable end) {
         var sync = new Sync(end);
         pendingSyncs.add(sync);
+        sample(false);
         sync.schedule();
+    }
+
+    private void sample(boolean hasProgressed) {
+        watch.ifPresent(syncs -> syncs.sample(!pendingSyncs.isEmpty(), hasProgressed));
     }
 
     /** A sync in progress. */
@@ -277,6 +292,7 @@ final class SimulatedDisk {
             }
             due = timeline.after((long) (SYNC.sampleNanos(random) * slowdown), () -> {
                 pendingSyncs.remove(this);
+                sample(true);
                 end.run();
             });
         }

@@ -55,6 +55,13 @@ public final class SimulatedNetwork {
         void receive(Letter letter);
 
         /**
+         * Takes note that data is still arriving from {@code src} over a narrow link.
+         *
+         * @since 0.3.0
+         */
+        default void arriving(String src) {}
+
+        /**
          * Handles a delivered message together with its network-wide number. By default, calls
          * {@link #receive(Letter)}.
          */
@@ -415,7 +422,15 @@ public final class SimulatedNetwork {
     @Internal
     public void narrow(String src, String dest, long bytesPerSecond) {
         widen(src, dest);
-        narrowed.put(link(src, dest), new NarrowPipe(timeline, bytesPerSecond));
+        narrowed.put(link(src, dest), new NarrowPipe(timeline, bytesPerSecond, () -> arriving(src, dest)));
+    }
+
+    private void arriving(String src, String dest) {
+        var endpoint = endpoints.get(dest);
+        boolean isCut = cutsByReceiver.getOrDefault(dest, UNCUT).containsKey(src);
+        if (endpoint != null && !isCut && !clogged.containsKey(link(src, dest))) {
+            endpoint.arriving(src);
+        }
     }
 
     /**

@@ -13,6 +13,8 @@ import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.health.Health;
+import dev.gyre.core.health.HealthSource;
 import dev.gyre.core.loop.HostPort;
 import dev.gyre.core.loop.NodeLoop;
 import java.time.Duration;
@@ -343,12 +345,20 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         return incarnation != null
                 && !isPaused
                 && incarnation.hooks.hasBeenReady
-                && incarnation.hooks.unreadyComponents.isEmpty();
+                && incarnation.hooks.health.notReadyReasons().isEmpty();
     }
 
     /** Returns whether the node is running. A paused node counts as running. */
     public boolean isUp() {
         return incarnation != null;
+    }
+
+    @Override
+    public void arriving(String src) {
+        var current = incarnation;
+        if (current != null && !isPaused) {
+            current.run(() -> current.loop.arriving(src));
+        }
     }
 
     @Override
@@ -381,22 +391,27 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     }
 
     /** The hooks of one incarnation. Metrics are discarded. */
-    private final class Hooks implements Monitoring, SimulationHooks {
+    private final class Hooks implements HealthSource, SimulationHooks {
         private final Optional<ReplicaComparison> replicas = watcher.replicas();
         private final Set<String> ledGroups = new TreeSet<>();
-        private final Set<String> unreadyComponents = new TreeSet<>();
+        private final Health health = new Health(timeline::nowNanos, Health.DEFAULT_STALL_TIMEOUT);
         private @Nullable Administration administration;
         private long electedNanos;
         private boolean hasBeenReady;
 
         @Override
+        public Health health() {
+            return health;
+        }
+
+        @Override
         public void notReady(String component, String reason) {
-            unreadyComponents.add(component);
+            health.notReady(component, reason);
         }
 
         @Override
         public void ready(String component) {
-            unreadyComponents.remove(component);
+            health.ready(component);
             hasBeenReady = true;
         }
 
@@ -464,8 +479,8 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         private final NodeLoop loop;
         private final Runnable runDueTimers;
         private Timeline.Handle wake = timeline.at(0, () -> {});
-        private final Storage storage = disk.mount(this);
         private final Hooks hooks = new Hooks();
+        private final Storage storage = disk.mount(this, hooks.health.watchDisk(identity.id));
         private final Optional<String> name = Optional.of(identity.id);
         private int signalsInStep;
         private boolean isOver;

@@ -1,5 +1,6 @@
 package dev.gyre.examples.kv;
 
+import dev.gyre.core.RefusesUnknownFields;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import java.util.Optional;
@@ -20,6 +21,7 @@ public sealed interface KvMsg {
      * with error 22.
      */
     @Requires(Role.WRITE)
+    @RefusesUnknownFields
     record Cas(String key, Optional<String> expected, String value) implements KvMsg {}
 
     /** Removes a key. Removing a key that does not exist succeeds. */

@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.host.Flags;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.maelstrom.cli.JobClient.NoAnswer;
 import dev.gyre.maelstrom.cli.JobClient.Response;
@@ -130,6 +131,11 @@ public final class JobCommand {
             case NoAnswer none -> failed(none.getMessage());
             default -> failed("internal error: " + e);
         });
+        try {
+            Flags.requireDecoded(List.of(arguments));
+        } catch (IllegalArgumentException e) {
+            return usage(String.valueOf(e.getMessage()));
+        }
         return commandLine.execute(arguments);
     }
 

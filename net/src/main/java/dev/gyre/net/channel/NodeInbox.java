@@ -7,6 +7,7 @@ import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.host.realtime.Inbox;
 import dev.gyre.core.host.realtime.SocketPoller;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +26,7 @@ public final class NodeInbox {
     private final ReadThrottle unthrottled = ReadThrottle.none();
     private final AtomicLong refusedMessages = new AtomicLong();
     private volatile Function<String, @Nullable PayloadTypes<?>> protocols = type -> null;
+    private volatile Consumer<String> arrivals = peer -> {};
     private volatile boolean isClosed;
     private volatile boolean hasStopped;
 
@@ -88,6 +90,18 @@ public final class NodeInbox {
     /** Returns the number of messages from connections that the inbox has refused. */
     public long refusedMessages() {
         return refusedMessages.get();
+    }
+
+    /** Sets the receiver of the reports of {@link #arriving}. */
+    public void reportArrivalsTo(Consumer<String> receiver) {
+        arrivals = receiver;
+    }
+
+    /** Reports that data is still arriving from a peer; see {@link dev.gyre.core.loop.Arrivals}. */
+    public void arriving(String peer) {
+        if (!isClosed) {
+            arrivals.accept(peer);
+        }
     }
 
     /** Sets the function behind {@link #protocolOf}, once the service has registered its message types. */

@@ -82,6 +82,7 @@ public abstract class SendQueue {
             }
         } else {
             waitingBytes.addAndGet(size);
+            waitingChanged(size);
             send(flushed, messages);
         }
     }
@@ -109,7 +110,11 @@ public abstract class SendQueue {
     /** Records that a flushed batch of this size has been written or discarded. */
     protected final void releaseBytes(long bytes) {
         waitingBytes.addAndGet(-bytes);
+        waitingChanged(-bytes);
     }
+
+    /** Called on any thread after the {@link #waitingBytes} have changed by this much. */
+    protected void waitingChanged(long bytes) {}
 
     protected final void countDropped(int messages) {
         droppedMessages.addAndGet(messages);

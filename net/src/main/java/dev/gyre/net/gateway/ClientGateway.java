@@ -7,9 +7,12 @@ import dev.gyre.core.codec.LineMessage;
 import dev.gyre.core.codec.MalformedLine;
 import dev.gyre.net.channel.ConnectionSlots;
 import dev.gyre.net.channel.NodeInbox;
+import dev.gyre.net.channel.ReadBudget;
+import dev.gyre.net.channel.ReadGate;
 import dev.gyre.net.channel.ReadThrottle;
 import dev.gyre.net.security.NodeSecurity;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.util.concurrent.FastThreadLocal;
 import java.util.Map;
@@ -29,6 +32,8 @@ public final class ClientGateway {
     private final String nodeId;
     private final NodeInbox inbox;
     private final ConnectionSlots slots;
+    private final ReadBudget readBudget;
+    private final ReplyBudget replyBudget;
     private final Map<Long, ClientQueue> queues = new ConcurrentHashMap<>();
 
     /**
@@ -44,10 +49,23 @@ public final class ClientGateway {
         }
     };
 
-    public ClientGateway(String nodeId, NodeInbox inbox, ConnectionSlots slots) {
+    public ClientGateway(String nodeId, NodeInbox inbox, ConnectionSlots slots, long heapBytes) {
+        this.readBudget = ReadBudget.ofHeap(heapBytes);
+        this.replyBudget = new ReplyBudget(heapBytes, inbox.queue()::perform);
         this.nodeId = nodeId;
         this.inbox = inbox;
         this.slots = slots;
+    }
+
+    /** Returns the throttle for a new connection, whose handlers have not been added yet. */
+    public ReadThrottle throttle(Channel channel) {
+        var throttle = new ReadThrottle(channel, readBudget);
+        channel.pipeline().addLast(new ReadGate(throttle));
+        return throttle;
+    }
+
+    public ReplyBudget replyBudget() {
+        return replyBudget;
     }
 
     public String nodeId() {
@@ -64,6 +82,7 @@ public final class ClientGateway {
     /** Forgets a client. Later messages to it are dropped. */
     public void unregister(long connection) {
         queues.remove(connection);
+        replyBudget.wake();
     }
 
     /** Returns the queue of a client, or null if it has disconnected or belongs to another node. */
@@ -107,13 +126,11 @@ public final class ClientGateway {
      *
      * @throws MalformedLine if the bytes are not the body of a request
      */
-    public Optional<RpcError> submitBody(long connection, Principal principal, ByteBuf body) throws MalformedLine {
+    public Optional<RpcError> submitBody(long connection, Principal principal, ByteBuf body, ReadThrottle throttle)
+            throws MalformedLine {
         var message = parser().readBody(body, NodeSecurity.isTrusted(principal));
         var sender = new ClientId(ClientId.DEFAULT_NAME, connection, nodeId);
-        return submit(
-                new ClientMessage(sender.qualified(), principal, message, false),
-                body.readableBytes(),
-                ReadThrottle.none());
+        return submit(new ClientMessage(sender.qualified(), principal, message, false), body.readableBytes(), throttle);
     }
 
     /** Returns the error for a client that exceeds the connection limit. */

@@ -59,7 +59,7 @@ final class ClientHandler extends SimpleChannelInboundHandler<Object> implements
     private final ReadThrottle throttle;
     private final ClientActivity activity;
     private final ThreadPlacement placement;
-    private final RequestDecoder decoder = new RequestDecoder(this::maxLineBytes);
+    private final RequestDecoder decoder;
     private @Nullable Future<?> ticks;
 
     /** The client's latest name, and its id under that name. Few clients use more than one. */
@@ -87,9 +87,10 @@ final class ClientHandler extends SimpleChannelInboundHandler<Object> implements
         this.slot = slot;
         this.channel = channel;
         this.nodeId = gateway.nodeId();
-        this.replies = new ReplyQueue(channel, this::sent, log);
+        this.replies = new ReplyQueue(channel, gateway.replyBudget(), this::sent, log);
         this.connection = gateway.register(replies);
-        this.throttle = new ReadThrottle(channel);
+        this.throttle = gateway.throttle(channel);
+        this.decoder = new RequestDecoder(this::maxLineBytes, throttle::buffered);
         this.activity = new ClientActivity(slot.limits().idleTimeout());
         this.placement = new ThreadPlacement(channel, seats, this);
         this.authentication = security.authenticateClient(token, channel);
@@ -168,6 +169,11 @@ final class ClientHandler extends SimpleChannelInboundHandler<Object> implements
         }
         if (next instanceof RequestDecoder.TooLong line) {
             refuseTooLong(line);
+        } else if (next instanceof RequestDecoder.BadFrame(long frameId, var reason)) {
+            log.closed(channel, reason);
+            sendError(
+                    ClientId.DEFAULT_NAME, OptionalLong.of(frameId), new RpcError(ErrorCode.MALFORMED_REQUEST, reason));
+            close();
         } else if (next instanceof ClientFrame frame) {
             read(frame);
         } else if (next instanceof ByteBuf line && !RequestParser.isBlank(line)) {
@@ -356,7 +362,10 @@ final class ClientHandler extends SimpleChannelInboundHandler<Object> implements
                 return;
             }
         }
-        if (throttle.isPaused()) {
+        if (throttle.isHogging()) {
+            log.closed(channel, "the client has stopped in the middle of a large request, and others need the memory");
+            Channels.close(channel);
+        } else if (throttle.isPaused()) {
             activity.received(); // the client is not idle: this side has stopped reading
         } else if (activity.tick(slot.isNodeFull())) {
             close();

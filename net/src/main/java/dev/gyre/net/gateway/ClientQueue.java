@@ -9,12 +9,24 @@ public abstract class ClientQueue extends SendQueue {
     /** A client that cannot reach the recommended node is reminded no more often than this. */
     private static final long REDIRECT_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    private final ReplyBudget budget;
     private volatile boolean usesFrames;
     private volatile boolean usesCompactForms;
     private long nextRedirectNanos = System.nanoTime();
 
-    protected ClientQueue() {
+    protected ClientQueue(ReplyBudget budget) {
         super(ClientProtocol.MAX_QUEUED_BYTES);
+        this.budget = budget;
+    }
+
+    @Override
+    protected final void waitingChanged(long bytes) {
+        budget.add(bytes);
+    }
+
+    /** Gives up on a client that is too far behind with reading. */
+    final void overflow() {
+        onOverflow();
     }
 
     /** Returns the length of the longest message that the client can receive, without its line break. */

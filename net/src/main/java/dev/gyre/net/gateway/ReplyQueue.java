@@ -34,7 +34,8 @@ final class ReplyQueue extends ClientQueue {
 
     private int repliesInBatch;
 
-    ReplyQueue(Channel channel, Listener listener, ConnectionLog log) {
+    ReplyQueue(Channel channel, ReplyBudget budget, Listener listener, ConnectionLog log) {
+        super(budget);
         this.channel = channel;
         this.listener = listener;
         this.log = log;

@@ -24,6 +24,7 @@ public final class ReplyWriter {
     private final String nodeId;
     private final ClientGateway gateway;
     private final ConnectionLog log;
+    private final ReplyPacer pacer;
     private final LineWriteBuffer lines = new LineWriteBuffer();
     private final LineEncoder encoder = new LineEncoder(lines);
 
@@ -31,17 +32,66 @@ public final class ReplyWriter {
         this.nodeId = gateway.nodeId();
         this.gateway = gateway;
         this.log = log;
+        this.pacer = new ReplyPacer(gateway);
     }
 
     /**
      * Appends a message for a client. A reply that is too large is replaced by an error.
      *
-     * @return the client's queue, or null if the message was dropped because the client is not connected to this node
+     * @return the client's queue, or null if the message was dropped because the client is not connected to this node, or has
+     *     to wait for room
      * @throws IllegalArgumentException if the payload cannot be serialized, or is too large and not a reply
      */
     public <M> @Nullable SendQueue write(
             ClientId client, OptionalLong msgId, OptionalLong inReplyTo, M payload, PayloadTypes<M> types) {
         var queue = gateway.queueOf(client);
+        if (queue != null && pacer.isCongested(queue)) {
+            if (inReplyTo.isPresent() && pacer.mustWait(queue, () -> bodyOf(types.of(payload), payload).length)) {
+                pacer.hold(client, queue, 0, () -> writeLate(queue, client, msgId, inReplyTo, payload, types));
+                return null;
+            }
+            if (pacer.hasBacklog(queue)) {
+                // No request limits the number of such messages, so they are encoded in order to count their bytes.
+                var line = encode(client, msgId, inReplyTo, payload, types);
+                if (line.length - 1 > queue.maxMessageBytes()) {
+                    refuseTooLarge(queue, client, inReplyTo, types.of(payload), line.length - 1);
+                }
+                pacer.hold(client, queue, line.length, () -> queue.append(line, false));
+                return null;
+            }
+        }
+        append(queue, client, msgId, inReplyTo, payload, types);
+        return queue;
+    }
+
+    /** Appends a reply that has waited. The step that sent it is over, so the client gets any error instead. */
+    private <M> void writeLate(
+            ClientQueue queue,
+            ClientId client,
+            OptionalLong msgId,
+            OptionalLong inReplyTo,
+            M payload,
+            PayloadTypes<M> types) {
+        try {
+            append(queue, client, msgId, inReplyTo, payload, types);
+        } catch (IllegalArgumentException e) {
+            replaceByError(queue, client, inReplyTo, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private <M> byte[] encode(
+            ClientId client, OptionalLong msgId, OptionalLong inReplyTo, M payload, PayloadTypes<M> types) {
+        encoder.encode(nodeId, client.name(), msgId, inReplyTo, payload, types);
+        return lines.drain();
+    }
+
+    private <M> void append(
+            @Nullable ClientQueue queue,
+            ClientId client,
+            OptionalLong msgId,
+            OptionalLong inReplyTo,
+            M payload,
+            PayloadTypes<M> types) {
         var type = types.of(payload);
         boolean isPlainReply = inReplyTo.isPresent() && msgId.isEmpty();
         if (queue != null && queue.usesFrames() && isPlainReply && ClientFrame.supports(type.name())) {
@@ -49,16 +99,14 @@ public final class ReplyWriter {
             if (bytes > ClientProtocol.MAX_LINE_BYTES) {
                 refuseTooLarge(queue, client, inReplyTo, type, bytes);
             }
-            return queue;
+            return;
         }
-        encoder.encode(nodeId, client.name(), msgId, inReplyTo, payload, types);
-        var line = lines.drain();
+        var line = encode(client, msgId, inReplyTo, payload, types);
         if (queue != null && line.length - 1 <= queue.maxMessageBytes()) {
             queue.append(line, inReplyTo.isPresent());
         } else if (queue != null) {
             refuseTooLarge(queue, client, inReplyTo, type, line.length - 1);
         }
-        return queue;
     }
 
     /** Appends a reply as a frame unless it is too large, and returns the size of its body in either case. */
@@ -90,11 +138,14 @@ public final class ReplyWriter {
         if (inReplyTo.isEmpty()) {
             throw new IllegalArgumentException(text);
         }
+        replaceByError(queue, client, inReplyTo, text);
+    }
+
+    private void replaceByError(ClientQueue queue, ClientId client, OptionalLong inReplyTo, String text) {
         // The request has been executed, so the error must not be a definite one.
         log.warn("cannot reply to a client: " + text);
         var error = new ErrorBody(ErrorCode.CRASH.value(), "the reply cannot be sent: " + text);
-        encoder.encode(nodeId, client.name(), OptionalLong.empty(), inReplyTo, error, ErrorBody.TYPES);
-        queue.append(lines.drain(), true);
+        queue.append(encode(client, OptionalLong.empty(), inReplyTo, error, ErrorBody.TYPES), true);
     }
 
     /** Recommends another node to a client, unless the client cannot use that advice or has just received it. */

@@ -4,12 +4,14 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.ssl.SslCloseCompletionEvent;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntUnaryOperator;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,18 +30,30 @@ final class RequestDecoder extends ByteToMessageDecoder {
      */
     record TooLong(OptionalLong msgId, boolean isComplete) {}
 
+    /** A frame that cannot be read. Nothing after it can be trusted to begin at a frame or a line. */
+    record BadFrame(long id, String reason) {}
+
     private record Skipping(MsgIdScanner scanner, Future<?> deadline) {}
 
     private final IntUnaryOperator maxLineBytes;
+    private final LongConsumer onBuffered;
     private boolean acceptsFrames;
     private int searchedBytes;
     private @Nullable Skipping skipping;
 
     /**
-     * Creates a decoder that asks {@code maxLineBytes} for the limit of a line, given the length that it has so far.
+     * Creates a decoder that asks {@code maxLineBytes} for the limit of a line, given the length that it has so far. After each read, it passes the size of the
+     * incomplete request to {@code onBuffered}.
      */
-    RequestDecoder(IntUnaryOperator maxLineBytes) {
+    RequestDecoder(IntUnaryOperator maxLineBytes, LongConsumer onBuffered) {
         this.maxLineBytes = maxLineBytes;
+        this.onBuffered = onBuffered;
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) throws Exception {
+        super.channelRead(context, bytes);
+        onBuffered.accept(actualReadableBytes());
     }
 
     void acceptFrames() {
@@ -57,23 +71,41 @@ final class RequestDecoder extends ByteToMessageDecoder {
     }
 
     private boolean isAtFrame(ByteBuf in) {
-        return acceptsFrames && skipping == null && ClientFrame.isNext(in);
+        return skipping == null && ClientFrame.isNext(in);
     }
 
     private void decodeFrame(ByteBuf in, List<Object> out) {
         if (in.readableBytes() < ClientFrame.HEADER_BYTES) {
             return;
         }
+        long id = ClientFrame.nextId(in);
+        if (!acceptsFrames) {
+            refuse(
+                    in,
+                    out,
+                    id,
+                    "the input begins with a zero byte, as a frame does, but frames are accepted only after a gyre_ping");
+            return;
+        }
         int length = ClientFrame.nextBodyBytes(in);
         if (length > maxLineBytes.applyAsInt(length)) {
-            out.add(new TooLong(OptionalLong.of(ClientFrame.nextId(in)), false));
+            out.add(new TooLong(OptionalLong.of(id), false));
             in.skipBytes(in.readableBytes());
             return;
         }
-        var frame = ClientFrame.read(in);
-        if (frame != null) {
-            out.add(frame);
+        try {
+            var frame = ClientFrame.read(in);
+            if (frame != null) {
+                out.add(frame);
+            }
+        } catch (CorruptedFrameException e) {
+            refuse(in, out, id, String.valueOf(e.getMessage()));
         }
+    }
+
+    private static void refuse(ByteBuf in, List<Object> out, long id, String reason) {
+        out.add(new BadFrame(id, reason));
+        in.skipBytes(in.readableBytes());
     }
 
     private void decodeLine(ChannelHandlerContext context, ByteBuf in, List<Object> out) {

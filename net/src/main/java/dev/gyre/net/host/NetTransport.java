@@ -1,10 +1,10 @@
 package dev.gyre.net.host;
 
 import dev.gyre.core.Authorizer;
-import dev.gyre.core.Monitoring;
 import dev.gyre.core.PeerDirectory;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.health.HealthSource;
 import dev.gyre.core.host.realtime.Transport;
 import dev.gyre.net.channel.NodeInbox;
 import dev.gyre.net.channel.SendQueue;
@@ -159,7 +159,7 @@ final class NetTransport implements Transport {
     }
 
     @Override
-    public Monitoring monitoring() {
+    public HealthSource monitoring() {
         return monitor;
     }
 

@@ -80,7 +80,8 @@ final class NodeNetwork implements AutoCloseable {
         }
         this.peerLoop = new PeerEventLoop(nodeThread);
         this.inbox = new NodeInbox(nodeId, peerLoop);
-        this.clients = new ClientGateway(nodeId, inbox, slots);
+        this.clients =
+                new ClientGateway(nodeId, inbox, slots, Runtime.getRuntime().maxMemory());
         this.peers = new PeerLinks(settings, options, mainPort.address(), security, peerLoop);
     }
 

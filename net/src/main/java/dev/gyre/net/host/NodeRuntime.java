@@ -5,7 +5,9 @@ import dev.gyre.core.MemoryStorage;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Storage;
+import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.health.Health;
 import dev.gyre.core.host.DirectoryStorage;
 import dev.gyre.core.host.realtime.ExternalSignals;
 import dev.gyre.core.host.realtime.Inbox;
@@ -57,6 +59,7 @@ public final class NodeRuntime<M, S> {
     private final Inbox<?> queue;
     private final InProcessCalls<M> calls;
     private final NodeMonitor monitor;
+    private final HealthMonitor healthMonitor;
     private final PrometheusExporter exporter = new PrometheusExporter(this::bindTo);
     private final ExternalSignals externalSignals;
 
@@ -75,7 +78,9 @@ public final class NodeRuntime<M, S> {
         this.queue = network.inbox().queue();
         this.externalSignals = new ExternalSignals(queue, thread);
         this.calls = new InProcessCalls<>(settings.nodeId(), types, network.inbox());
-        this.monitor = new NodeMonitor(settings.nodeId());
+        this.monitor = new NodeMonitor(settings.nodeId(), new Health(System::nanoTime, options.stallTimeout()));
+        this.healthMonitor = new HealthMonitor(
+                settings.nodeId(), monitor.health(), network.security()::certificate, this::transition);
         thread.setDaemon(true);
     }
 
@@ -120,6 +125,16 @@ public final class NodeRuntime<M, S> {
     public void bindTo(MeterRegistry registry) {
         network.meters().bindTo(registry);
         monitor.bindTo(registry);
+        healthMonitor.bindTo(registry);
+    }
+
+    private Optional<String> transition() {
+        if (!started.isDone()) {
+            return Optional.of("the node is starting");
+        }
+        return queue.isStopping() || network.inbox().isClosed()
+                ? Optional.of("the node is shutting down")
+                : Optional.empty();
     }
 
     public CompletableFuture<Outcome<M>> call(M payload, Duration timeout) {
@@ -159,6 +174,7 @@ public final class NodeRuntime<M, S> {
         } catch (Exception | Error e) {
             failure = e;
         }
+        healthMonitor.close();
         network.close();
         calls.failAll();
         exporter.close();
@@ -181,16 +197,21 @@ public final class NodeRuntime<M, S> {
                 new RealTimeNode.Setup(nodeId, nodeIds(settings), settings.arguments(), "gyre-" + nodeId + "-", SPIN);
         var transport = new NetTransport(nodeId, network, calls, monitor);
         try (var node = new RealTimeNode(setup, queue, transport, this::openStorage)) {
-            network.start(new StatusReporter(network, monitor, exporter, started::isDone));
+            network.start(new StatusReporter(network, healthMonitor, exporter));
             var signals = new CompletableFuture<EventSender<S>>();
             node.start(types, (ServiceFactory<M, S>) context -> {
                 signals.complete(context.signals());
                 return factory.create(context);
             });
             network.inbox().useProtocols(node::protocolOf);
+            network.inbox().reportArrivalsTo(node::arriving);
             transport.flush();
             started.complete(signals.join());
+            healthMonitor.start();
             node.run();
+            healthMonitor.checkFiles().ifPresent(loss -> {
+                throw new StorageException(StorageException.Kind.FAILED, loss);
+            });
         }
     }
 
@@ -200,6 +221,9 @@ public final class NodeRuntime<M, S> {
                     "{} has no --data-dir: its files are kept in memory and are lost when it stops", settings.nodeId());
             return new MemoryStorage();
         }
-        return new DirectoryStorage(settings.folder().get().resolve(Storage.checkName(settings.nodeId())), syncs, loop);
+        var folder = settings.folder().get().resolve(Storage.checkName(settings.nodeId()));
+        var storage = new DirectoryStorage(folder, syncs, loop);
+        healthMonitor.watch(storage);
+        return storage;
     }
 }

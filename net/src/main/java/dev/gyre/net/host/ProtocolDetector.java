@@ -44,7 +44,8 @@ final class ProtocolDetector extends ByteToMessageDecoder {
             handOver(context, servePeer);
         } else if (matching < available) {
             byte first = in.getByte(in.readerIndex());
-            if (first == '{' || first == ' ' || first == '\t' || first == '\r' || first == '\n') {
+            // A frame begins with 0. It is not accepted yet, but gets an error that says so.
+            if (first == 0 || first == '{' || first == ' ' || first == '\t' || first == '\r' || first == '\n') {
                 handOver(context, serveClient);
             } else {
                 log.refused(context.channel(), "it does not send JSON: its first byte is " + (first & 0xff));

@@ -2,11 +2,10 @@ package dev.gyre.net.host;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.health.Severity;
 import dev.gyre.net.http.NodeReport;
-import dev.gyre.net.metrics.NodeMonitor;
 import dev.gyre.net.metrics.PrometheusExporter;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /** Collects a node's readiness, status and metrics for its HTTP ports. Thread-safe. */
 final class StatusReporter implements NodeReport {
@@ -17,26 +16,23 @@ final class StatusReporter implements NodeReport {
     private static final String JOB_REQUEST = "job_status";
 
     private final NodeNetwork network;
-    private final NodeMonitor monitor;
+    private final HealthMonitor monitor;
     private final PrometheusExporter exporter;
-    private final BooleanSupplier hasStarted;
 
-    StatusReporter(NodeNetwork network, NodeMonitor monitor, PrometheusExporter exporter, BooleanSupplier hasStarted) {
+    StatusReporter(NodeNetwork network, HealthMonitor monitor, PrometheusExporter exporter) {
         this.network = network;
         this.monitor = monitor;
         this.exporter = exporter;
-        this.hasStarted = hasStarted;
     }
 
     @Override
     public List<String> notReadyReasons() {
-        if (!hasStarted.getAsBoolean()) {
-            return List.of("the node is starting");
-        }
-        var inbox = network.inbox();
-        return inbox.queue().isStopping() || inbox.isClosed()
-                ? List.of("the node is shutting down")
-                : monitor.notReadyReasons();
+        return monitor.notReadyReasons();
+    }
+
+    @Override
+    public List<String> notLiveReasons() {
+        return monitor.findings(Severity.NOT_LIVE);
     }
 
     @Override
@@ -45,6 +41,7 @@ final class StatusReporter implements NodeReport {
         var reasons = notReadyReasons();
         status.put("isReady", reasons.isEmpty());
         reasons.forEach(status.putArray("notReady")::add);
+        monitor.findings(Severity.WARNING).forEach(status.putArray("problems")::add);
         network.warnings().forEach(status.putArray("warnings")::add);
         return status.put("authenticatesClients", network.security().authenticatesClients())
                 .put("maxConnections", network.maxClients())

@@ -53,12 +53,14 @@ public final class HttpEndpoint implements Endpoint {
     @Override
     public void serve(Channel channel, ConnectionSlots.Slot slot, boolean lacksTls) {
         long idleNanos = slot.limits().idleTimeoutOfAtMost(MAX_IDLE).toNanos();
+        var throttle = gateway.throttle(channel);
         channel.pipeline()
                 .addLast(new HttpServerCodec())
                 .addLast(new HttpServerExpectContinueHandler())
-                .addLast(new RequestReader(gateway, security, log, slot, routes, lacksTls && kind == Kind.FULL))
+                .addLast(new RequestReader(
+                        gateway, security, log, slot, throttle, routes, lacksTls && kind == Kind.FULL))
                 // Behind the reader, so that an incomplete request does not count as activity.
                 .addLast(new IdleStateHandler(0, 0, idleNanos, TimeUnit.NANOSECONDS))
-                .addLast(new HttpHandler(gateway, log, slot));
+                .addLast(new HttpHandler(gateway, log, slot, throttle));
     }
 }

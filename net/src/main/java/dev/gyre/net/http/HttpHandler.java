@@ -6,6 +6,7 @@ import dev.gyre.core.codec.MalformedLine;
 import dev.gyre.net.channel.Channels;
 import dev.gyre.net.channel.ConnectionLog;
 import dev.gyre.net.channel.ConnectionSlots;
+import dev.gyre.net.channel.ReadThrottle;
 import dev.gyre.net.gateway.ClientGateway;
 import dev.gyre.net.http.HttpRoutes.Route;
 import dev.gyre.net.http.RequestReader.Request;
@@ -28,6 +29,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<Request> {
     private final ClientGateway gateway;
     private final ConnectionLog log;
     private final ConnectionSlots.Slot slot;
+    private final ReadThrottle throttle;
 
     /**
      * The request that is being served, followed by pipelined ones. Reading pauses, so they come from one read at most.
@@ -36,10 +38,11 @@ final class HttpHandler extends SimpleChannelInboundHandler<Request> {
 
     private boolean isAwaitingService;
 
-    HttpHandler(ClientGateway gateway, ConnectionLog log, ConnectionSlots.Slot slot) {
+    HttpHandler(ClientGateway gateway, ConnectionLog log, ConnectionSlots.Slot slot, ReadThrottle throttle) {
         this.gateway = gateway;
         this.log = log;
         this.slot = slot;
+        this.throttle = throttle;
     }
 
     @Override
@@ -56,7 +59,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<Request> {
     }
 
     private void serve(ChannelHandlerContext context, Request request) {
-        context.channel().config().setAutoRead(false);
+        throttle.setHeld(true);
         slot.renew();
         switch (request.route()) {
             case Route.Reply(var reply) -> respond(context, request, reply.get());
@@ -64,18 +67,19 @@ final class HttpHandler extends SimpleChannelInboundHandler<Request> {
                 isAwaitingService = true;
                 var unused = submit(context, principal, request.body())
                         .thenAcceptAsync(reply -> respond(context, request, reply), context.executor());
+                request.body().capacity(0); // it has been parsed, and the request may stay open for long
             }
         }
     }
 
     private CompletableFuture<HttpReply> submit(ChannelHandlerContext context, Principal principal, ByteBuf body) {
         var response = new CompletableFuture<HttpReply>();
-        long connection = gateway.register(new HttpReplyQueue(response::complete));
+        long connection = gateway.register(new HttpReplyQueue(gateway.replyBudget(), response::complete));
         Runnable giveUp = () ->
                 response.complete(HttpReply.error(504, ErrorCode.TIMEOUT, gateway.nodeId() + " did not reply in time"));
         var timeout = context.executor().schedule(giveUp, REPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         try {
-            gateway.submitBody(connection, principal, body)
+            gateway.submitBody(connection, principal, body, throttle)
                     .ifPresent(refusal -> response.complete(HttpReply.error(503, refusal.code(), refusal.text())));
         } catch (MalformedLine e) {
             response.complete(HttpReply.error(400, ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage())));
@@ -88,7 +92,11 @@ final class HttpHandler extends SimpleChannelInboundHandler<Request> {
 
     private void respond(ChannelHandlerContext context, Request request, HttpReply reply) {
         isAwaitingService = false;
-        context.writeAndFlush(reply.toResponse(request.isKeepAlive())).addListener(written -> {
+        var response = reply.toResponse(request.isKeepAlive());
+        int bytes = response.content().readableBytes();
+        gateway.replyBudget().add(bytes);
+        context.writeAndFlush(response).addListener(written -> {
+            gateway.replyBudget().add(-bytes);
             if (written.isSuccess() && request.isKeepAlive()) {
                 context.executor().execute(() -> next(context)); // recursion would overflow on a long pipeline
             } else {
@@ -100,7 +108,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<Request> {
     private void next(ChannelHandlerContext context) {
         requests.remove();
         if (requests.isEmpty()) {
-            context.channel().config().setAutoRead(true);
+            throttle.setHeld(false);
         } else {
             serve(context, requests.element());
         }

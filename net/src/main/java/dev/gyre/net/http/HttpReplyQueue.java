@@ -3,6 +3,7 @@ package dev.gyre.net.http;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.net.gateway.ClientProtocol;
 import dev.gyre.net.gateway.ClientQueue;
+import dev.gyre.net.gateway.ReplyBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +24,8 @@ final class HttpReplyQueue extends ClientQueue {
      * Creates a queue that passes the response to {@code consumer} on the node's thread. If the service sends further
      * messages, the consumer may be called again.
      */
-    HttpReplyQueue(Consumer<HttpReply> consumer) {
+    HttpReplyQueue(ReplyBudget budget, Consumer<HttpReply> consumer) {
+        super(budget);
         this.consumer = consumer;
     }
 

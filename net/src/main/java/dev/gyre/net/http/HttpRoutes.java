@@ -82,7 +82,7 @@ final class HttpRoutes {
                     .withHeader("Allow", allowed));
         }
         return switch (path) {
-            case "/health/live" -> reply(health(List.of()));
+            case "/health/live" -> new Route.Reply(() -> health(report.notLiveReasons()));
             case "/health/ready" -> new Route.Reply(() -> health(report.notReadyReasons()));
             case "/status" -> forReaders(client.get(), path, () -> HttpReply.json(200, report.status()));
             case "/metrics" ->

@@ -10,6 +10,9 @@ public interface NodeReport {
     /** Returns why the node is not ready; the list is empty if it is. */
     List<String> notReadyReasons();
 
+    /** Returns why the node should be restarted; the list is empty if it should not. */
+    List<String> notLiveReasons();
+
     /** Returns the status as JSON. */
     String status();
 

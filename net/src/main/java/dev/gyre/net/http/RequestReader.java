@@ -5,6 +5,7 @@ import dev.gyre.core.security.Authentication;
 import dev.gyre.core.security.Authenticator;
 import dev.gyre.net.channel.ConnectionLog;
 import dev.gyre.net.channel.ConnectionSlots;
+import dev.gyre.net.channel.ReadThrottle;
 import dev.gyre.net.gateway.ClientGateway;
 import dev.gyre.net.gateway.ClientProtocol;
 import dev.gyre.net.http.HttpRoutes.Route;
@@ -38,6 +39,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     private final NodeSecurity security;
     private final ConnectionLog log;
     private final ConnectionSlots.Slot slot;
+    private final ReadThrottle throttle;
     private final HttpRoutes routes;
     private final boolean lacksTls;
     private @Nullable Request partial;
@@ -52,12 +54,14 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
             NodeSecurity security,
             ConnectionLog log,
             ConnectionSlots.Slot slot,
+            ReadThrottle throttle,
             HttpRoutes routes,
             boolean lacksTls) {
         this.gateway = gateway;
         this.security = security;
         this.log = log;
         this.slot = slot;
+        this.throttle = throttle;
         this.routes = routes;
         this.lacksTls = lacksTls;
     }
@@ -80,6 +84,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
                 context.fireChannelRead(complete);
             }
         }
+        throttle.buffered(partial == null ? 0 : partial.body().readableBytes());
     }
 
     private Request begin(HttpRequest head, Channel channel) {

@@ -1,6 +1,9 @@
 package dev.gyre.net.metrics;
 
 import dev.gyre.core.Monitoring;
+import dev.gyre.core.health.Health;
+import dev.gyre.core.health.HealthSource;
+import dev.gyre.core.health.Part;
 import dev.gyre.net.channel.RateLimitedLog;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -17,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleConsumer;
 import java.util.function.LongConsumer;
@@ -25,10 +27,10 @@ import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
 
 /**
- * The meters and the readiness that a node's service reports. The values are kept here and registries only read them,
+ * The meters and the health that a node's service reports. The values are kept here and registries only read them,
  * so a registry can be bound at any time and a node that is never scraped does not create one. Thread-safe.
  */
-public final class NodeMonitor implements Monitoring, MeterBinder {
+public final class NodeMonitor implements HealthSource, MeterBinder {
     /** Enough for thousands of Raft groups; a service that labels meters by key must not exhaust the memory. */
     static final int MAX_SERIES = 100_000;
 
@@ -63,11 +65,17 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
     /** The actions that remove each series from the registries. */
     private final Map<Id, List<Runnable>> removals = new HashMap<>();
 
-    private final Map<String, String> reasons = new ConcurrentSkipListMap<>();
+    private final Health health;
     private final RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(NodeMonitor.class));
 
-    public NodeMonitor(String node) {
+    public NodeMonitor(String node, Health health) {
         this.node = node;
+        this.health = health;
+    }
+
+    @Override
+    public Health health() {
+        return health;
     }
 
     @Override
@@ -153,7 +161,7 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
         }
         Meter meter = switch (each) {
             case GaugeSeries gauge ->
-                Gauge.builder(name, gauge, GaugeSeries::get)
+                Gauge.builder(name, gauge, this::valueOf)
                         .tags(tags)
                         .description(help)
                         .register(registry);
@@ -179,19 +187,17 @@ public final class NodeMonitor implements Monitoring, MeterBinder {
 
     @Override
     public void notReady(String component, String reason) {
-        reasons.put(component, reason);
+        health.notReady(component, reason);
     }
 
     @Override
     public void ready(String component) {
-        reasons.remove(component);
+        health.ready(component);
     }
 
-    /** Returns {@code "component: reason"} for each component that is not ready, ordered by component. */
-    public List<String> notReadyReasons() {
-        return reasons.entrySet().stream()
-                .map(entry -> entry.getKey() + ": " + entry.getValue())
-                .toList();
+    /** Returns the value of a gauge, or NaN while the thread that sets it is blocked, because it is stale then. */
+    private double valueOf(GaugeSeries gauge) {
+        return health.host().stalledNanos(Part.THREAD) > 0 ? Double.NaN : gauge.get();
     }
 
     /** The meters that have certain labels in addition to {@code node} and {@code of}. */

@@ -60,6 +60,11 @@ final class FrameDecoder {
         return bytes.remaining() >= Frame.LENGTH_BYTES + length;
     }
 
+    /** Returns whether the bytes so far end within a frame. */
+    boolean isWithinFrame() {
+        return buffer.position() > 0;
+    }
+
     /** Releases the array, which large frames may have grown, unless it holds an incomplete frame. */
     void trim() {
         if (buffer.position() == 0) {

@@ -1,5 +1,6 @@
 package dev.gyre.net.peer;
 
+import dev.gyre.core.loop.Arrivals;
 import dev.gyre.net.channel.Channels;
 import dev.gyre.net.channel.ConnectionLog;
 import dev.gyre.net.channel.NodeInbox;
@@ -38,6 +39,9 @@ final class InboundPeerHandler extends SimpleChannelInboundHandler<ByteBuf> {
     private @Nullable ByteBuf early = Unpooled.buffer(0);
 
     private long heardNanos;
+
+    /** The start of a series of reads that all end within a frame, or the last report of that series. */
+    private long busySinceNanos;
 
     InboundPeerHandler(String nodeId, Hello hello, Channel channel, NodeInbox inbox, ConnectionLog connectionLog) {
         this.nodeId = nodeId;
@@ -86,7 +90,14 @@ final class InboundPeerHandler extends SimpleChannelInboundHandler<ByteBuf> {
     protected void channelRead0(ChannelHandlerContext context, ByteBuf in) throws Frame.Malformed {
         if (early == null) {
             heardNanos = System.nanoTime();
+            boolean wasBusy = frames.isWithinFrame();
             frames.read(in, this::deliver);
+            if (!wasBusy) {
+                busySinceNanos = heardNanos;
+            } else if (heardNanos - busySinceNanos >= Arrivals.INTERVAL_NANOS) {
+                busySinceNanos = heardNanos;
+                inbox.arriving(peer);
+            }
         } else if (early.writeBytes(in).readableBytes() > MAX_EARLY_BYTES) {
             throw new Frame.Malformed("it sent messages before its hello was answered");
         }

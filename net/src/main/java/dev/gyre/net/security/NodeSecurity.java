@@ -11,6 +11,7 @@ import dev.gyre.net.Tls;
 import dev.gyre.net.channel.Addresses;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
+import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,6 +98,11 @@ public final class NodeSecurity {
     /** Returns the weaknesses of this configuration, for the log and the status. */
     public List<String> warnings() {
         return warnings;
+    }
+
+    /** Returns the node's current certificate, if it uses TLS. This reads the file if it has changed. */
+    public Optional<X509Certificate> certificate() {
+        return tls.map(ServerTls::certificate);
     }
 
     boolean usesTls() {

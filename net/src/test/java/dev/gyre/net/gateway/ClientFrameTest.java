@@ -115,11 +115,28 @@ class ClientFrameTest {
     }
 
     @Test
-    void frameWithoutAnObjectClosesTheConnection() throws IOException {
+    void frameWithoutAnObjectGetsAnErrorAndClosesTheConnection() throws IOException {
         ping();
         send(frame(2, "echo", "null"));
+
+        assertThat(nextLine()).contains("\"in_reply_to\":2", "\"code\":12", "neither a JSON object");
         assertThat(in.read()).isEqualTo(-1);
         assertThat(node.ended()).isNotDone();
+    }
+
+    @Test
+    void frameBeforeThePingGetsAnError() throws IOException {
+        send(frame(2, "echo", "{\"echo\":\"a\"}"));
+
+        assertThat(nextLine()).contains("\"in_reply_to\":2", "only after a gyre_ping");
+    }
+
+    @Test
+    void frameWithBytesAfterItsObjectIsNotExecuted() throws IOException {
+        ping();
+        send(frame(2, "echo", "{\"echo\":\"a\"}{}"));
+
+        assertThat(nextFrame()).startsWith("2 error {\"type\":\"error\",\"code\":12,");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static dev.gyre.net.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Monitoring;
+import dev.gyre.core.health.Health;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
 import dev.gyre.net.testing.Msg;
@@ -18,7 +19,8 @@ class MetricsTest {
             "_(s|ms|us|ns|sec|b|kb|mb|gb|tb|pb|m|h|d|minutes|hours|days|weeks|bits|(nano|micro|milli)seconds"
                     + "|(kilo|mega|giga)bytes)(_|$)");
 
-    private final NodeMonitor monitor = new NodeMonitor("n0");
+    private final NodeMonitor monitor =
+            new NodeMonitor("n0", new Health(System::nanoTime, Health.DEFAULT_STALL_TIMEOUT));
 
     private String scrape() {
         try (var exporter = new PrometheusExporter(monitor)) {
@@ -152,11 +154,11 @@ class MetricsTest {
     void nodeIsReadyWhenEveryComponentIs() {
         monitor.notReady("b", "no leader");
         monitor.notReady("a", "catching up");
-        assertThat(monitor.notReadyReasons()).containsExactly("a: catching up", "b: no leader");
+        assertThat(monitor.health().notReadyReasons()).containsExactly("a: catching up", "b: no leader");
 
         monitor.ready("a");
         monitor.ready("b");
-        assertThat(monitor.notReadyReasons()).isEmpty();
+        assertThat(monitor.health().notReadyReasons()).isEmpty();
     }
 
     @Test
@@ -165,7 +167,7 @@ class MetricsTest {
         var orders = monitoring.counter("orders", "Orders that were accepted.", "shop");
         orders.accept(1);
         monitoring.notReady("catalog", "it is still loading");
-        assertThat(monitor.notReadyReasons()).containsExactly("catalog: it is still loading");
+        assertThat(monitor.health().notReadyReasons()).containsExactly("catalog: it is still loading");
         monitoring.ready("catalog");
 
         assertThat(scrape()).contains("gyre_orders_total{node=\"n0\",of=\"shop\"} 1");

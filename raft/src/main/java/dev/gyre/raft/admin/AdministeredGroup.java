@@ -7,7 +7,6 @@ import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftEvent;
-import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.replicated.Admin;
 import java.time.Duration;
@@ -41,14 +40,17 @@ public final class AdministeredGroup {
             NodeContext<Admin, Runnable> node,
             String name,
             RaftService<?> raft,
-            RaftOptions<?> options,
             Supplier<List<String>> serviceProblems) {
         this.node = node;
         this.raft = raft;
         this.serviceProblems = serviceProblems;
+        raft.internals().addServiceProblems(serviceProblems);
         peers = new Peers(node, name);
         leaderRequests = new LeaderRequests(
-                node, peers, raft, Duration.ofNanos(options.settings().timing().catchUpTimeoutNanos()));
+                node,
+                peers,
+                raft,
+                Duration.ofNanos(raft.internals().options().settings().timing().catchUpTimeoutNanos()));
     }
 
     /** Returns a context whose signals are actions, whatever those of the enclosing service are. */

@@ -7,7 +7,6 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.core.Membership;
-import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.replicated.Admin;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,11 +44,15 @@ final class LeaderRequests {
     }
 
     Promise<Admin> add(Admin.AddMember request, boolean mayForward) {
-        return atLeader(request, mayForward, () -> replyTo(raft.addMember(request.node(), request.address())));
+        return atLeader(
+                request,
+                mayForward,
+                () -> raft.addMember(request.node(), request.address()).map(LeaderRequests::membersOk));
     }
 
     Promise<Admin> remove(Admin.RemoveMember request, boolean mayForward) {
-        return atLeader(request, mayForward, () -> replyTo(raft.removeMember(request.node())));
+        return atLeader(
+                request, mayForward, () -> raft.removeMember(request.node()).map(LeaderRequests::membersOk));
     }
 
     Promise<Admin> transfer(Admin.Transfer request, boolean mayForward) {
@@ -57,16 +60,6 @@ final class LeaderRequests {
                 request,
                 mayForward,
                 () -> raft.transferLeadership(request.node()).map(Admin.TransferOk::new));
-    }
-
-    /** A change that is aborted because this node lost its leadership can be retried, so it gets a retryable code. */
-    private Promise<Admin> replyTo(Promise<Membership> change) {
-        return change.then(outcome -> Promise.of(
-                outcome instanceof Outcome.Failed<Membership>(var error)
-                                && error.code().equals(ErrorCode.ABORT)
-                                && raft.status().core().leadership().role() != RoleName.LEADER
-                        ? Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, error.text()))
-                        : outcome.map(LeaderRequests::membersOk)));
     }
 
     private static Admin membersOk(Membership members) {

@@ -53,7 +53,7 @@ public final class NodeAdmin {
             Supplier<List<String>> problems) {
         this.node = node;
         mainName = options.group();
-        main = new AdministeredGroup(node, "", raft, options, problems);
+        main = new AdministeredGroup(node, "", raft, problems);
     }
 
     /**
@@ -71,7 +71,8 @@ public final class NodeAdmin {
         node.<Replicas, Void, ReplicaStatusService>embed(Replicas.class, part -> new ReplicaStatusService(raft));
         node.<Maintenance, Void, MaintenanceService>embed(
                 Maintenance.class,
-                part -> new MaintenanceService(part, raft, options.settings().timing()));
+                part -> new MaintenanceService(
+                        part, raft, raft.internals().options().settings().timing()));
         return admin;
     }
 
@@ -81,7 +82,7 @@ public final class NodeAdmin {
 
     /** Makes a further group of the node available under its name. */
     public AdministeredGroup add(RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems) {
-        var group = new AdministeredGroup(node, options.group(), raft, options, problems);
+        var group = new AdministeredGroup(node, options.group(), raft, problems);
         further.put(options.group(), group);
         return group;
     }

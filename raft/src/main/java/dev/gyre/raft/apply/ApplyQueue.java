@@ -301,6 +301,10 @@ public final class ApplyQueue<E> implements ApplyBacklog {
 
     // ---- holding
 
+    public boolean isHeld() {
+        return holds.isAnyOpen();
+    }
+
     /** Starts no further round, read or restore until {@code until} completes. */
     public void hold(Promise<?> until) {
         holds.add(until);

@@ -3,6 +3,7 @@ package dev.gyre.raft.apply;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.health.Watch;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.shared.EventLoop;
@@ -49,6 +50,7 @@ public final class Snapshotter<E> {
     private final String label;
     private final EventLoop loop;
     private final Store store;
+    private final Watch watch;
     private Function<Snapshot, Promise<Runnable>> loader;
     private @Nullable Save current;
     private @Nullable Save next;
@@ -62,10 +64,11 @@ public final class Snapshotter<E> {
      * @param label the node and the group, for log lines
      * @param events receives restored states as events, unless {@link #restoreBy} is called
      */
-    public Snapshotter(String label, EventLoop loop, Store store, Consumer<RaftEvent<E>> events) {
+    public Snapshotter(String label, EventLoop loop, Store store, Consumer<RaftEvent<E>> events, Watch watch) {
         this.label = label;
         this.loop = loop;
         this.store = store;
+        this.watch = watch;
         this.loader = snapshot -> {
             int size = arraySize(snapshot);
             var last = snapshot.last();
@@ -94,6 +97,7 @@ public final class Snapshotter<E> {
             return false;
         }
         unansweredRequests++;
+        watch.sample(true, false);
         if (unansweredRequests >= REQUESTS_BEFORE_WARNING && Integer.bitCount(unansweredRequests) == 1) {
             log.warn(
                     "{}: {} bytes of log are waiting for a snapshot that has been requested {} times. The log keeps"
@@ -108,6 +112,7 @@ public final class Snapshotter<E> {
 
     /** Records that the service has answered the requests by persisting its state itself. */
     public void answered() {
+        watch.sample(current != null, false);
         unansweredRequests = 0;
     }
 
@@ -134,6 +139,7 @@ public final class Snapshotter<E> {
 
     private void start(Save save) {
         current = save;
+        watch.sample(true, false);
         unansweredRequests = 0;
         store.save(save.metadata, save.writer).whenDone(snapshot -> loop.runVital(() -> finish(save)));
     }
@@ -142,6 +148,7 @@ public final class Snapshotter<E> {
         var waiting = next;
         current = null;
         next = null;
+        watch.end();
         if (waiting != null) {
             start(waiting);
         }

@@ -40,6 +40,9 @@ final class IdentityCheck {
     /** Numbers below this bound are exact in any JSON library. */
     private static final long NUMBER_BOUND = 1L << 53;
 
+    /** A stranger that does not lead counts as stopped when it has been silent for this many election timeouts. */
+    private static final int STRANGER_TIMEOUTS = 20;
+
     private final NodeContext<?, ?> node;
     private final RaftOptions<?> options;
     private final RaftCore<?> core;
@@ -51,6 +54,11 @@ final class IdentityCheck {
 
     /** A node that is in another group of this name; empty if none is known. */
     private String stranger = "";
+
+    /** Whether the stranger leads its group, so that a majority of that group counts this node as a member. */
+    private boolean isStrangerLeading;
+
+    private long strangerHeardNanos;
 
     /** @param storage writes an identity to the log */
     IdentityCheck(NodeContext<?, ?> node, RaftOptions<?> options, RaftCore<?> core, Consumer<GroupIdentity> storage) {
@@ -122,6 +130,22 @@ final class IdentityCheck {
     }
 
     /**
+     * Returns the {@link #problem} if it means that this node must not serve. Nobody but an operator knows which of the
+     * two groups has the right data, and clients would get answers from both.
+     *
+     * <p>A stranger that only campaigns stops the node for as long as it runs, so that stopping the stranger resolves the
+     * conflict. An admitting group ignores such a stranger, because it is expected to outlive the disks of its nodes.
+     */
+    Optional<String> conflict() {
+        if (problem.isEmpty()) {
+            return Optional.empty();
+        }
+        long limitNanos = STRANGER_TIMEOUTS * options.settings().timing().electionTimeoutMaxNanos();
+        boolean isCampaigning = !options.isAdmitting() && node.nowNanos() - strangerHeardNanos < limitNanos;
+        return isStrangerLeading || isCampaigning ? problem() : Optional.empty();
+    }
+
+    /**
      * Draws the number with the first entry, and makes it certain with the first commit. Call this before any output of
      * the step is sent or written.
      */
@@ -158,6 +182,7 @@ final class IdentityCheck {
         boolean isFromLeader = identified instanceof OfLeader;
         if (src.equals(stranger) && (number == null || Math.abs(number) == own.number())) {
             stranger = "";
+            isStrangerLeading = false;
             problem = "";
         }
         if (number == null || (number < 0 && !isFromLeader)) {
@@ -178,7 +203,7 @@ final class IdentityCheck {
         }
         // A first leader that was deposed before it committed anything has drawn another number, but is no stranger.
         if (number >= 0 || identified.term() >= core.status().leadership().term()) {
-            reportStranger(src, other);
+            reportStranger(src, other, isFromLeader && number >= 0);
         }
         return false;
     }
@@ -186,11 +211,14 @@ final class IdentityCheck {
     /** Reports a non-member that leads another group of this name: that group counts this node as a member. */
     void refused(String src, RaftWire.OfGroup message) {
         if (message instanceof OfLeader identified && !matches(identified)) {
-            Optional.ofNullable(identified.id()).ifPresent(number -> reportStranger(src, Math.abs(number)));
+            Optional.ofNullable(identified.id())
+                    .ifPresent(number -> reportStranger(src, Math.abs(number), number >= 0));
         }
     }
 
-    private void reportStranger(String src, long other) {
+    private void reportStranger(String src, long other, boolean isLeading) {
+        strangerHeardNanos = node.nowNanos();
+        isStrangerLeading |= isLeading;
         if (!problem.isEmpty()) {
             return;
         }
@@ -198,9 +226,10 @@ final class IdentityCheck {
         stranger = src;
         problem = src + " is in ANOTHER GROUP of this name: its number is " + Long.toHexString(other)
                 + ", but the log of " + self + " has " + Long.toHexString(own.number())
-                + ". The two ignore each other. Probably some nodes were started on empty folders and founded a new"
-                + " group. To keep the data of " + self + ", stop the others and restore their folders. To keep theirs,"
-                + " start " + self + " on an empty folder";
+                + ". So " + self
+                + " refuses requests. Probably some nodes were started on empty folders and founded a new"
+                + " group. Stop the nodes whose data is wrong, and start them on empty folders with --cluster-state"
+                + " existing. If " + self + " has the right data and still refuses requests, restart it";
         log.error("{} {}: {}", self, options.group(), problem);
     }
 }

@@ -91,6 +91,11 @@ final class InquiryTracker {
         return !node.equals(self) && contacts.add(node);
     }
 
+    /** Returns whether any node is known to have a log of the group. */
+    boolean knowsHolder() {
+        return !holders.isEmpty();
+    }
+
     boolean hasAnswered(String node) {
         return answers.containsKey(node);
     }

@@ -72,6 +72,7 @@ public final class JoinProtocol<E> {
     private final EventLoop loop;
     private final String group;
     private final Membership initialMembers;
+    private final boolean mayFound;
     private final JoiningReplica<E> replica;
     private final Function<Membership, LogStorage<Proposal<E>>> openLog;
     private final JoinHandler handler;
@@ -96,6 +97,7 @@ public final class JoinProtocol<E> {
     private long seekStartNanos;
 
     /**
+     * @param mayFound whether this node may help to found the group, if it is among the initial members
      * @param replica is started when this node joins
      * @param openLog opens the group's log, given the members to use if it is empty
      */
@@ -104,12 +106,14 @@ public final class JoinProtocol<E> {
             EventLoop loop,
             RaftOptions<E> options,
             Membership initialMembers,
+            boolean mayFound,
             JoiningReplica<E> replica,
             Function<Membership, LogStorage<Proposal<E>>> openLog) {
         this.node = node;
         this.loop = loop;
         this.group = options.group();
         this.initialMembers = initialMembers;
+        this.mayFound = mayFound && !initialMembers.all().isEmpty();
         this.replica = replica;
         this.openLog = openLog;
         this.handler = new JoinHandler(loop, replica, initialMembers.voters().size());
@@ -239,16 +243,28 @@ public final class JoinProtocol<E> {
             return;
         }
         if (hasJoined) {
-            handler.promote(src);
+            if (!isShutOut(src)) {
+                handler.promote(src);
+            }
             return;
         }
         var founders = new ArrayList<Newcomer>();
         newcomers.forEach((founder, itsIncarnation) -> founders.add(new Newcomer(founder, itsIncarnation)));
         node.network().send(src, new RaftKnown(group, isEstablished(), founders));
-        if (!Long.valueOf(srcIncarnation).equals(newcomers.get(src))) {
+        if (!Long.valueOf(srcIncarnation).equals(newcomers.get(src)) && !isShutOut(src)) {
             handler.admit(
                     src, srcIncarnation, term -> node.network().send(src, new RaftAdmit(group, srcIncarnation, term)));
         }
+    }
+
+    /**
+     * Returns whether an administrator has removed a node, and has added it to none of this node's groups since. The
+     * initial members show that even if an earlier release has removed it.
+     */
+    private boolean isShutOut(String other) {
+        return replica.isRunning()
+                && !node.peers().isMember(other)
+                && (replica.wasRemoved(other) || initialMembers.all().contains(other));
     }
 
     /** Returns whether the group may have data to lose: this node has entries, or entered as a new member. */
@@ -267,7 +283,7 @@ public final class JoinProtocol<E> {
             if (logHolders.isEmpty()) {
                 log.warn(
                         "{} {}: this node has no log, but {} has one, so it asks to be admitted as a new member. That"
-                                + " requires a majority of the other voters; start them if they are down",
+                                + " requires a majority of the other voters; start them if they are down. If this node was removed, add it again",
                         node.nodeId(),
                         group,
                         src);
@@ -285,7 +301,7 @@ public final class JoinProtocol<E> {
      * initial members never does: it waits to be added.
      */
     private void foundIfPossible() {
-        if (!isSeeking() || !logHolders.isEmpty() || initialMembers.all().isEmpty()) {
+        if (!isSeeking() || !logHolders.isEmpty() || !mayFound) {
             return;
         }
         boolean hasTimedOut = node.nowNanos() - seekStartNanos >= foundingTimeoutNanos;

@@ -32,4 +32,7 @@ public interface JoiningReplica<E> {
 
     /** Forgets what a learner has acknowledged; see {@link dev.gyre.raft.core.RaftCore#renewLearner}. */
     OptionalLong renewLearner(String learner);
+
+    /** Returns whether a node was removed from the running group, and has not been added again. */
+    boolean wasRemoved(String node);
 }

@@ -5,6 +5,7 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.Message;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.core.Output;
+import dev.gyre.raft.core.PendingChange;
 import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.RaftCore;
 import dev.gyre.raft.core.RoleName;
@@ -121,7 +122,8 @@ public final class MessageFilter {
 
     /** Returns why this node cannot serve proposals and reads, if waiting for a leader would not help. */
     public Optional<String> refusal() {
-        return guard.refusal();
+        var conflict = identity.conflict();
+        return conflict.isPresent() ? conflict : guard.refusal();
     }
 
     /** Returns the number that distinguishes this group from others of the same name, or 0 if it has none yet. */
@@ -161,6 +163,16 @@ public final class MessageFilter {
     /** Forgets what a member is known to have stored, because it has lost its log. */
     public void forgetFloor(String member) {
         roster.forgetFloor(member);
+    }
+
+    /** Returns whether a node was removed from an admitting group, and has not been added again. */
+    public boolean wasRemoved(String name) {
+        return roster.wasRemoved(name);
+    }
+
+    /** Returns the membership change that an earlier leader has left unfinished, if there is one. */
+    public Optional<PendingChange> inheritedChange() {
+        return roster.inheritedChange();
     }
 
     /** Revises a leader's roster if it is out of date; see {@link RosterManager#refresh}. */
@@ -230,6 +242,11 @@ public final class MessageFilter {
                 || (leadership.leader().isPresent() && node.nowNanos() - leaderHeardNanos < withinNanos);
     }
 
+    /** Returns how long ago a message of a leader was last accepted. */
+    public long leaderSilenceNanos() {
+        return node.nowNanos() - leaderHeardNanos;
+    }
+
     /** Records that the leader is known to have been alive just now. */
     public void heardLeader() {
         leaderHeardNanos = node.nowNanos();
@@ -250,6 +267,9 @@ public final class MessageFilter {
     /** Notes the output of a step of the core. Call this before any of that output is sent or written. */
     public void stepped(Output<?> output) {
         identity.stepped(output);
+        if (output.write().isPresent()) {
+            roster.truncatedFrom(output.write().get().truncateFrom());
+        }
         if (output.notices().isEmpty()) {
             return;
         }
@@ -298,7 +318,7 @@ public final class MessageFilter {
 
     /** Returns why this node cannot serve, even if the group has a leader. */
     public Optional<String> obstacle() {
-        return guard.refusal()
+        return refusal()
                 .or(guard::problem)
                 .or(() -> Optional.of(decodingProblem).filter(reason -> !reason.isEmpty()));
     }
@@ -307,7 +327,8 @@ public final class MessageFilter {
     public List<String> problems() {
         var problems = new ArrayList<String>();
         identity.problem().ifPresent(problems::add);
-        guard.problem().ifPresent(problems::add);
+        problems.addAll(guard.problems());
+        roster.problem().ifPresent(problems::add);
         if (!decodingProblem.isEmpty()) {
             problems.add(decodingProblem);
         }

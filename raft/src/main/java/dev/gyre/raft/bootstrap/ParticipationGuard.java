@@ -8,6 +8,7 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RaftCore;
 import dev.gyre.raft.core.RoleName;
+import dev.gyre.raft.shared.ClusterState;
 import dev.gyre.raft.shared.FirstElectionScheduler;
 import dev.gyre.raft.shared.FoundingTerm;
 import dev.gyre.raft.shared.SharedResources;
@@ -26,6 +27,7 @@ import dev.gyre.raft.wire.RaftWire.RaftPreVoteReply;
 import dev.gyre.raft.wire.RaftWire.RaftSnapshot;
 import dev.gyre.raft.wire.RaftWire.View;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +94,7 @@ public final class ParticipationGuard {
     private final RosterManager roster;
     private final Replica replica;
     private final FoundingTerm foundingTerm;
+    private final ClusterState clusterState;
     private final Timer timer;
     private final String self;
 
@@ -108,6 +111,7 @@ public final class ParticipationGuard {
     private final DeferredMessages deferred = new DeferredMessages();
 
     private @Nullable InquiryTracker inquiry;
+    private boolean wasEmpty;
     private boolean hasFounded;
     private boolean isOldCopy;
     private boolean isRemoved;
@@ -130,6 +134,7 @@ public final class ParticipationGuard {
             Replica replica) {
         this.node = shared.node();
         this.foundingTerm = shared.foundingTerm();
+        this.clusterState = shared.clusterState();
         this.options = options;
         this.core = core;
         this.identity = identity;
@@ -148,6 +153,7 @@ public final class ParticipationGuard {
      * @param isKnownElsewhere whether other nodes have recently been seen with a log of the group
      */
     void start(boolean isEmpty, long nodeStartNanos, boolean isKnownElsewhere) {
+        wasEmpty = isEmpty;
         long now = node.nowNanos();
         long timeoutNanos = FOUNDING_TIMEOUTS * options.settings().timing().electionTimeoutMaxNanos();
         var first = core.membership().latest();
@@ -189,14 +195,41 @@ public final class ParticipationGuard {
                         .orElseGet(() -> core.membership().latest())
                         .all()
                         .contains(self);
+        if (awaitsCluster()) {
+            return Optional.of(self + " has no log, and has found no running member of the group \"" + options.group()
+                    + "\". Start the other nodes. For the first start of a new cluster, use --cluster-state new");
+        }
         return isMember
                 ? Optional.empty()
                 : Optional.of(self + " is not a member of the group \"" + options.group()
                         + "\": it was removed, or has not been added yet; ask another node");
     }
 
+    /** Returns whether this node was told that the group exists, and has waited in vain for a sign of it. */
+    private boolean awaitsCluster() {
+        return clusterState == ClusterState.EXISTING
+                && inquiry != null
+                && !inquiry.knowsHolder()
+                && node.nowNanos() - foundingDeadlineNanos >= 0;
+    }
+
+    /** Returns the {@link #problem}, and any risk that does not keep this node from taking part. */
+    List<String> problems() {
+        var problems = new ArrayList<>(problem().stream().toList());
+        if (clusterState == ClusterState.NEW
+                && !wasEmpty
+                && options.durability().isDurable()) {
+            problems.add(self + " was restarted with --cluster-state new, so it would found a second group if it lost"
+                    + " its folder. Change that to --cluster-state existing");
+        }
+        return problems;
+    }
+
     /** Returns what an operator has to do before this node can take part. */
     Optional<String> problem() {
+        if (awaitsCluster()) {
+            return refusal();
+        }
         var cause = isOldCopy ? " was started on an old copy of its folder" : " was started on an empty folder";
         return Optional.ofNullable(inquiry)
                 .flatMap(InquiryTracker::obstacle)

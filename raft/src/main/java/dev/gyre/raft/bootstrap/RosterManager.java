@@ -3,21 +3,27 @@ package dev.gyre.raft.bootstrap;
 import dev.gyre.core.NodeContext;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.Entry;
+import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Message;
+import dev.gyre.raft.core.PendingChange;
 import dev.gyre.raft.core.RaftCore;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.core.Status;
 import dev.gyre.raft.storage.Roster;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The owner of a group's {@link Roster} at one node. The roster lists each member's address and its <i>floor</i>, the
@@ -29,8 +35,12 @@ import org.jspecify.annotations.Nullable;
  * themselves lets nodes of older releases follow the same log.
  *
  * <p>Revisions that only raise the members' floors travel with a heartbeat, once: losing one does no harm.
+ *
+ * <p>The roster also carries the {@link RosterNotes}.
  */
 final class RosterManager {
+    private static final Logger log = LoggerFactory.getLogger(RosterManager.class);
+
     private final NodeContext<?, ?> node;
     private final RaftOptions<?> options;
     private final RaftCore<?> core;
@@ -40,6 +50,11 @@ final class RosterManager {
     private final TreeSet<String> informed = new TreeSet<>();
 
     private Roster roster;
+    private RosterNotes notes;
+    /** The last entry that this node's log had at the start, and that a leader had reported as committed. */
+    private long committedIndex;
+
+    private Optional<String> problem = Optional.empty();
     private SortedSet<String> members = new TreeSet<>();
 
     /** A copy of {@link #members} as a list, which is faster to search for the sender of each message. */
@@ -56,6 +71,9 @@ final class RosterManager {
         this.options = options;
         this.core = core;
         this.roster = stored;
+        this.notes = RosterNotes.in(stored);
+        var own = floorOf(node.nodeId());
+        this.committedIndex = own.index() <= core.lastIndex() ? own.index() : 0;
         this.storage = storage;
     }
 
@@ -106,6 +124,7 @@ final class RosterManager {
 
     private void store(Roster newer) {
         roster = newer;
+        notes = RosterNotes.in(newer);
         informed.clear();
         storage.accept(newer);
         publish();
@@ -140,7 +159,7 @@ final class RosterManager {
         var before = addresses();
         boolean hasMoved =
                 listed.stream().anyMatch(member -> !member.address().equals(before.getOrDefault(member.id(), "")));
-        if (hasMoved || (tracksProgress && listed.size() > 1 && !listed.equals(roster.members()))) {
+        if (hasMoved || (tracksProgress && listed.size() > 1 && !listed.equals(RosterNotes.nodesIn(roster)))) {
             revise(status, listed);
         }
         return hasMoved;
@@ -153,11 +172,81 @@ final class RosterManager {
 
     private void revise(Status status, List<Roster.Member> listed) {
         revisedNanos = node.nowNanos();
+        var revised = new RosterNotes(changeToNote(), removalsToNote(status.membership()));
         store(new Roster(
                 status.leadership().term(),
                 roster.revision() + 1,
                 core.membership().index(),
-                listed));
+                revised.appendedTo(listed)));
+    }
+
+    /** A change stays noted until its end is committed, because the next leader may lack the entries that end it. */
+    private Optional<RosterNotes.Change> changeToNote() {
+        var known = core.membership();
+        return core.pendingChange()
+                .filter(change -> !change.newcomers().isEmpty())
+                .map(change -> new RosterNotes.Change(
+                        change.target(),
+                        change.newcomers(),
+                        TimeUnit.NANOSECONDS.toMillis(node.wallClockNanos() + change.remainingNanos())))
+                .or(() -> notes.change()
+                        .filter(change -> change.isOpenIn(known.latest())
+                                || change.isOpenIn(known.committed())
+                                || !known.isSettled()));
+    }
+
+    private List<String> removalsToNote(Membership latest) {
+        if (!options.isAdmitting()) {
+            return List.of();
+        }
+        var removed = new LinkedHashSet<>(notes.removed());
+        removed.addAll(core.membership().committed().all());
+        removed.removeAll(latest.all());
+        return List.copyOf(removed);
+    }
+
+    boolean wasRemoved(String name) {
+        return notes.removed().contains(name);
+    }
+
+    /** Returns the change that an earlier leader has begun, if its learners are still in the membership. */
+    Optional<PendingChange> inheritedChange() {
+        if (notes.change().isEmpty()) {
+            return Optional.empty();
+        }
+        var change = notes.change().get();
+        var current = core.membership().latest();
+        var learners = new ArrayList<>(current.learners());
+        learners.removeAll(change.newcomers());
+        // The clock of this node may be far behind that of the node that set the deadline.
+        long remainingNanos = Math.min(
+                options.settings().timing().catchUpTimeoutNanos(),
+                TimeUnit.MILLISECONDS.toNanos(change.deadlineMillis()) - node.wallClockNanos());
+        return change.isOpenIn(current)
+                ? Optional.of(new PendingChange(
+                        change.target(), new Membership(current.voters(), List.of(), learners), remainingNanos))
+                : Optional.empty();
+    }
+
+    /**
+     * Reports the loss of committed entries, if the log is truncated below the floor that this node has stored.
+     *
+     * @param index the first entry that is discarded, or 0 if none is
+     */
+    void truncatedFrom(long index) {
+        if (index > 0 && index <= committedIndex) {
+            problem = Optional.of(
+                    node.nodeId() + " has DISCARDED THE COMMITTED ENTRIES " + index + " to "
+                            + committedIndex
+                            + ", because the leader has others in their place. Acknowledged writes are lost."
+                            + " Probably a node was started on an old copy of its folder. Restarting this node clears this report");
+            log.error("{} {}: {}", node.nodeId(), options.group(), problem.get());
+            committedIndex = index - 1;
+        }
+    }
+
+    Optional<String> problem() {
+        return problem;
     }
 
     private List<Roster.Member> listMembers(Status status) {
@@ -209,7 +298,7 @@ final class RosterManager {
         // A node that is catching up passes through former memberships, while the roster is the leader's present one.
         boolean isBehind = roster.membershipIndex() > known.index();
         var current = isBehind
-                ? roster.members().stream().map(Roster.Member::id).toList()
+                ? RosterNotes.nodesIn(roster).stream().map(Roster.Member::id).toList()
                 : known.latest().all();
         var all = new TreeSet<>(current);
         all.addAll(known.latest().all());

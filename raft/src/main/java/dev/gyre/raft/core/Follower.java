@@ -56,6 +56,13 @@ final class Follower<E> extends Role<E> {
         electionNanos = node.now();
     }
 
+    /** Requests pre-votes although the election timer has not expired. */
+    void challenge() {
+        if (node.mayCampaign() && !isVotePending) {
+            node.becomePreCandidate();
+        }
+    }
+
     void heardFrom(String name) {
         if (!leader.isEmpty() && !leader.equals(name)) {
             throw new InvariantViolation("two leaders in term " + node.term() + ": " + leader + " and " + name);

@@ -37,6 +37,7 @@ final class Leader<E> extends Role<E> {
 
     private boolean isChangePending = true;
     private boolean isNoOpRequested;
+    private Optional<String> cancellation = Optional.empty();
     private long heartbeatNanos;
     private long quorumCheckNanos;
     private boolean wasPaused;
@@ -96,10 +97,19 @@ final class Leader<E> extends Role<E> {
         isNoOpRequested = true;
     }
 
+    MembershipChange<E> change() {
+        return change;
+    }
+
+    void requestCancellation(String reason) {
+        cancellation = Optional.of(reason);
+    }
+
     /** See {@link RaftCore#renewLearner}. */
     OptionalLong renewLearner(String learner) {
         var membership = node.replica().membership();
-        if (change.isInProgress() || !membership.learners().contains(learner)) {
+        if ((change.isInProgress() && !change.isCatchingUp())
+                || !membership.learners().contains(learner)) {
             return OptionalLong.empty();
         }
         long nextIndex = node.replica().log().lastIndex() + 1;
@@ -296,6 +306,10 @@ final class Leader<E> extends Role<E> {
         if (isNoOpRequested) {
             isNoOpRequested = false;
             append(new Entry.NoOp<>(node.replica().log().lastIndex() + 1, node.term()));
+        }
+        if (cancellation.isPresent()) {
+            change.rollBack(cancellation.get());
+            cancellation = Optional.empty();
         }
         change.advance();
         if (transfer.isTimeoutNowSent()) {

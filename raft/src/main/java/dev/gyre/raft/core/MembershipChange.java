@@ -1,6 +1,7 @@
 package dev.gyre.raft.core;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>No step begins while the previous configuration entry is uncommitted. The change can be aborted until it is joint,
- * and the learners that it added are then removed again.
+ * and the learners that it added are then removed again. If the leader
+ * changes before that, the host of the next one {@linkplain #resume resumes} it.
  */
 final class MembershipChange<E> {
     /** The new voters have this many election timeouts to answer, so that several heartbeats may be lost. */
@@ -32,6 +34,7 @@ final class MembershipChange<E> {
     private @Nullable Membership former;
 
     private Membership beforeChange = Membership.NONE;
+    private long catchUpDeadlineNanos;
     private long deadlineNanos;
     private long roundStartNanos;
     private long roundEndIndex;
@@ -69,13 +72,43 @@ final class MembershipChange<E> {
         target = wanted;
         beforeChange = current;
         rollCallRound = 0;
-        deadlineNanos = node.now() + node.settings().timing().catchUpTimeoutNanos();
+        catchUpDeadlineNanos = node.now() + node.settings().timing().catchUpTimeoutNanos();
+        deadlineNanos = catchUpDeadlineNanos;
         startRound();
         var withNewcomers = current.withLearners(wanted.voters());
         if (!withNewcomers.equals(current)) {
             leader.appendMembership(withNewcomers);
         }
         return new Answer.Started();
+    }
+
+    /** Returns the change that can still be aborted, if there is one. */
+    Optional<PendingChange> pending() {
+        return Optional.ofNullable(target)
+                .map(wanted -> new PendingChange(wanted, beforeChange, catchUpDeadlineNanos - node.now()));
+    }
+
+    /** Returns whether the change only waits for new voters to catch up, so that no decision depends on a learner. */
+    boolean isCatchingUp() {
+        return target != null && rollCallRound == 0 && node.replica().isMembershipCommitted();
+    }
+
+    /** Continues the change of an earlier leader, whose learners are in the current membership. */
+    void resume(PendingChange change) {
+        target = change.target();
+        beforeChange = change.before();
+        rollCallRound = 0;
+        catchUpDeadlineNanos = node.now() + Math.max(0, change.remainingNanos());
+        deadlineNanos = catchUpDeadlineNanos;
+        startRound();
+    }
+
+    /** Aborts the change, and removes the learners that it has added. */
+    void rollBack(String reason) {
+        if (target != null) {
+            former = beforeChange;
+            abort(reason);
+        }
     }
 
     void advance() {
@@ -151,13 +184,12 @@ final class MembershipChange<E> {
         if (wanted == null || node.now() - deadlineNanos < 0) {
             return;
         }
-        former = beforeChange;
         if (rollCallRound == 0) {
-            abort("the new voters " + newVoters(beforeChange, wanted)
+            rollBack("the new voters " + newVoters(beforeChange, wanted)
                     + " did not catch up in time; check that they are running and that the members can reach them");
         } else {
             var absent = wanted.voters().stream().filter(voter -> !isPresent(voter));
-            abort("the change would lose the quorum: of the voters " + wanted.voters() + ", " + absent.toList()
+            rollBack("the change would lose the quorum: of the voters " + wanted.voters() + ", " + absent.toList()
                     + " did not answer. Start or remove those first");
         }
     }

@@ -3,6 +3,7 @@ package dev.gyre.raft.core;
 import dev.gyre.core.Internal;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.function.ToIntFunction;
@@ -45,6 +46,7 @@ public final class RaftCore<E> {
 
     private final RoleContext<E> node;
     private final VoteHandler<E> voteHandler;
+    private boolean isChallengeDue;
 
     /**
      * Creates a core that starts as a follower from the given state.
@@ -256,6 +258,77 @@ public final class RaftCore<E> {
         return node.replica().log().lastIndex();
     }
 
+    /**
+     * Returns the index of the last entry that this node knows to be committed.
+     *
+     * @since 0.3.0
+     */
+    public long commitIndex() {
+        return node.replica().commitIndex();
+    }
+
+    /**
+     * Sets whether this node doubts its leader. It then votes for others although it hears that leader. This has no effect
+     * if the group uses leases, which rely on the refusal of such votes.
+     *
+     * @since 0.3.0
+     */
+    public void doubtLeader(boolean doubts) {
+        node.setDoubtsLeader(doubts && node.settings().leaseDrift().isEmpty());
+    }
+
+    /**
+     * Makes a follower that {@linkplain #doubtLeader doubts its leader} request pre-votes at its next tick.
+     *
+     * @since 0.3.0
+     */
+    public void requestChallenge() {
+        isChallengeDue = node.doubtsLeader();
+    }
+
+    /**
+     * Returns whether this node is the leader, and a membership change or its rollback is in progress.
+     *
+     * @since 0.3.0
+     */
+    public boolean isChangingMembers() {
+        return node.role() instanceof Leader<E> leader && leader.change().isInProgress();
+    }
+
+    /**
+     * Returns the leader's membership change, as long as that can be aborted. The log does not show its target, so the
+     * host has to store it for {@link #resumeChange}.
+     *
+     * @since 0.3.0
+     */
+    public Optional<PendingChange> pendingChange() {
+        return node.role() instanceof Leader<E> leader ? leader.change().pending() : Optional.empty();
+    }
+
+    /**
+     * Makes a leader that is not {@linkplain #isChangingMembers changing its members} continue the change of an earlier
+     * leader, from its next step on.
+     *
+     * @since 0.3.0
+     */
+    public void resumeChange(PendingChange change, long nowNanos) {
+        if (node.role() instanceof Leader<E> leader) {
+            node.begin(nowNanos);
+            leader.change().resume(change);
+        }
+    }
+
+    /**
+     * Makes a leader roll back its {@linkplain #pendingChange pending change} in its next step.
+     *
+     * @since 0.3.0
+     */
+    public void requestCancellation(String reason) {
+        if (node.role() instanceof Leader<E> leader) {
+            leader.requestCancellation(reason);
+        }
+    }
+
     /** Returns whether this node is the leader and has committed an entry in its term. */
     public boolean isEstablishedLeader() {
         return node.role() instanceof Leader<E> leader && leader.isTermCommitted();
@@ -292,7 +365,7 @@ public final class RaftCore<E> {
      * its next step. Once that is committed in this term, no decision depends on what the learner has lost.
      *
      * @return the index of the no-op, or empty if this node is not the leader, {@code learner} is not a learner, or a
-     *     membership change is in progress
+     *     membership change is waiting for anything but its learners
      */
     public OptionalLong renewLearner(String learner) {
         return node.role() instanceof Leader<E> leader ? leader.renewLearner(learner) : OptionalLong.empty();
@@ -382,6 +455,10 @@ public final class RaftCore<E> {
     }
 
     private void tick() {
+        if (isChallengeDue && node.role() instanceof Follower<E> follower) {
+            follower.challenge();
+        }
+        isChallengeDue = false;
         if (node.now() - nextDeadlineNanos() >= 0) {
             node.role().deadlineReached();
         }

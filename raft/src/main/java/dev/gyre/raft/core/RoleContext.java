@@ -43,6 +43,7 @@ final class RoleContext<E> {
 
     private boolean recordsFounders;
     private boolean avoidsLeadership;
+    private boolean doubtsLeader;
     private String votedFor;
     private long withholdVotesUntilNanos;
     private boolean isStorageStalled;
@@ -139,6 +140,15 @@ final class RoleContext<E> {
     /** See {@link RaftCore#avoidLeadership}. */
     boolean avoidsLeadership() {
         return avoidsLeadership;
+    }
+
+    void setDoubtsLeader(boolean doubts) {
+        doubtsLeader = doubts;
+    }
+
+    /** See {@link RaftCore#doubtLeader}. */
+    boolean doubtsLeader() {
+        return doubtsLeader;
     }
 
     // ---- a step
@@ -245,7 +255,7 @@ final class RoleContext<E> {
 
     /** Returns whether this node leads or has recently heard from a leader. If so, it refuses votes (§4.2.3). */
     boolean hasLiveLeader() {
-        return role instanceof Leader || withholdVotesUntilNanos - now > 0;
+        return role instanceof Leader || (withholdVotesUntilNanos - now > 0 && !doubtsLeader);
     }
 
     boolean canVoteFor(String candidate) {

@@ -33,17 +33,23 @@ final class Backups {
 
     private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
 
+    /** A client asks for the next part at once, so one that has been silent for this long has probably stopped. */
+    private static final long ABANDONED_NANOS = Duration.ofSeconds(5).toNanos();
+
     private static final Logger log = LoggerFactory.getLogger(Backups.class);
 
     private record Taken(long id, Spool spool, long size) {}
 
-    private record Open(Taken backup, Timer expiry) {}
+    private record Open(Taken backup, Timer expiry, long usedNanos) {}
 
     private final NodeContext<?, Runnable> node;
     private final Optional<Path> folder;
     private final Supplier<Promise<Images.Encoded>> state;
     private final Consumer<Images.Encoded> release;
     private final SequencedMap<Long, Open> open = new LinkedHashMap<>();
+
+    /** The number of backups that are being encoded. */
+    private int taking;
 
     /**
      * @param folder the folder for backups that may not fit into the heap
@@ -64,6 +70,7 @@ final class Backups {
 
     Promise<GroupRequest.BackupPart> read(long id, long offset) {
         if (id == 0) {
+            requireRoom();
             return Promises.andThen(take(), backup -> part(backup, 0));
         }
         var found = open.get(id);
@@ -78,7 +85,7 @@ final class Backups {
                     "offset " + offset + " is outside the backup of " + found.backup.size + " bytes");
         }
         found.expiry.reset();
-        open.putLast(id, found);
+        open.putLast(id, new Open(found.backup, found.expiry, node.nowNanos()));
         return part(found.backup, offset);
     }
 
@@ -95,10 +102,24 @@ final class Backups {
         });
     }
 
+    /** Makes room for another backup if a client seems to have given up on one, and otherwise refuses it. */
+    private void requireRoom() {
+        if (open.size() + taking < MAX_OPEN) {
+            return;
+        }
+        var oldest = open.firstEntry();
+        if (oldest == null || node.nowNanos() - oldest.getValue().usedNanos < ABANDONED_NANOS) {
+            throw new RpcError(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    node.nodeId() + " is already serving " + MAX_OPEN + " backups: try again, or ask another node");
+        }
+        close(oldest.getKey());
+    }
+
     private Promise<Taken> take() {
         // A random id is not confused with one of another node, or of this node before a restart.
         long id = 1 + node.random().nextLong(1L << 50);
-        return Promises.andThen(state.get(), encoded -> {
+        Promise<Taken> result = Promises.andThen(state.get(), encoded -> {
             var taken = attempt(() -> write(id, encoded.image()));
             taken.whenDone(outcome -> {
                 release.accept(encoded);
@@ -108,6 +129,9 @@ final class Backups {
             });
             return taken;
         });
+        taking++;
+        result.whenDone(outcome -> taking--);
+        return result;
     }
 
     private Taken write(long id, State.Image image) throws IOException {
@@ -122,10 +146,9 @@ final class Backups {
     }
 
     private void keep(Taken backup) {
-        if (open.size() == MAX_OPEN) {
-            close(open.firstEntry().getKey());
-        }
-        open.put(backup.id, new Open(backup, node.timers().after(IDLE_TIMEOUT, () -> close(backup.id))));
+        open.put(
+                backup.id,
+                new Open(backup, node.timers().after(IDLE_TIMEOUT, () -> close(backup.id)), node.nowNanos()));
     }
 
     private Promise<GroupRequest.BackupPart> part(Taken backup, long offset) {

@@ -87,7 +87,8 @@ public final class Engine implements StateAdmin {
         node = admin.node();
         internals = raft.internals();
         holder = new StateHolder(state, quota);
-        executor = new StateExecutor(node, raft::holdDelivery, state instanceof State.OnDisk, this::stallChanged);
+        executor =
+                new StateExecutor(node, raft::holdDelivery, state instanceof State.OnDisk, group, internals.health());
         images = new Images(node, executor, quota);
         persistence = new Persistence(
                 node,
@@ -364,22 +365,9 @@ public final class Engine implements StateAdmin {
         return internals.refusal();
     }
 
-    private void stallChanged() {
-        var component = "state machine " + group;
-        var stall = executor.stall();
-        if (stall.isEmpty()) {
-            log.info("{} {}: the state machine is working again", node.nodeId(), group);
-            node.monitoring().ready(component);
-        } else {
-            log.warn("{} {}: {}", node.nodeId(), group, stall.get());
-            node.monitoring().notReady(component, stall.get());
-            internals.handOverLeadership();
-        }
-    }
-
     /** Returns what needs an operator's attention. */
     public List<String> problems() {
-        return Stream.of(executor.stall(), images.problem(), quota.problem(), restores.problem())
+        return Stream.of(images.problem(), quota.problem(), restores.problem())
                 .flatMap(Optional::stream)
                 .toList();
     }

@@ -4,13 +4,13 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
-import dev.gyre.core.Timer;
+import dev.gyre.core.health.Part;
+import dev.gyre.core.health.Section;
+import dev.gyre.core.health.Watch;
 import dev.gyre.raft.admin.Promises;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -26,11 +26,6 @@ import org.jspecify.annotations.Nullable;
  * and replicate. Raft's delivery is held meanwhile, so the backlog stays in Raft, whose admission control bounds it.
  */
 final class StateExecutor {
-    /** A task that has run for this long counts as stuck. Commits and snapshots of a healthy state take far less. */
-    static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
-
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
     /** The number of reads that may wait for the state, which is as many as a node has open proposals. */
     private static final int MAX_WAITING = 1 << 16;
 
@@ -48,7 +43,7 @@ final class StateExecutor {
     private final NodeContext<?, Runnable> node;
     private final Consumer<Promise<?>> holdDelivery;
     private final boolean mayBlock;
-    private final Runnable onStall;
+    private final Watch watch;
     private final ArrayDeque<Task<?>> queue = new ArrayDeque<>();
 
     /** Excludes the threads that use the state outside a task: Raft's reader of snapshots, and one that closes it. */
@@ -58,23 +53,29 @@ final class StateExecutor {
     private int holdingTasks;
     private Promise<Boolean> hold = new Promise<>();
 
-    private volatile @Nullable Task<?> running;
-    private @Nullable Task<?> observed;
-    private Duration observedFor = Duration.ZERO;
-    private final Timer check;
+    /** The activity of the latest background task. */
+    private volatile Supplier<String> activity = () -> "start";
 
     /**
      * @param mayBlock whether every task has to run in the background
-     * @param onStall runs when {@link #stall} begins or ends, and after each further {@link #STALL_TIMEOUT}
+     * @param health reports a background task that is stuck
      */
     StateExecutor(
-            NodeContext<?, Runnable> node, Consumer<Promise<?>> holdDelivery, boolean mayBlock, Runnable onStall) {
+            NodeContext<?, Runnable> node,
+            Consumer<Promise<?>> holdDelivery,
+            boolean mayBlock,
+            String group,
+            Section health) {
         this.node = node;
         this.holdDelivery = holdDelivery;
         this.mayBlock = mayBlock;
-        this.onStall = onStall;
-        check = node.timers().every(CHECK_INTERVAL, this::checkProgress);
-        check.cancel();
+        var nodeId = node.nodeId();
+        this.watch = health.watch(
+                Part.APPLY,
+                "state machine " + group,
+                seconds -> "the state machine has been trying to " + activity.get() + " for " + seconds + " s, so "
+                        + nodeId + " applies nothing and avoids leading."
+                        + " Take a thread dump, and check the machine's disk and locks");
     }
 
     /** Runs work that changes or stores the state. If it fails, the node stops. */
@@ -130,15 +131,6 @@ final class StateExecutor {
         return lock;
     }
 
-    /** Returns a description of the task that is stuck, if one is. */
-    Optional<String> stall() {
-        return observed == null || observedFor.compareTo(STALL_TIMEOUT) < 0
-                ? Optional.empty()
-                : Optional.of("the state machine has been trying to " + observed.activity.get() + " for "
-                        + observedFor.toSeconds() + " s, so " + node.nodeId() + " applies nothing and avoids leading."
-                        + " Take a thread dump, and check the machine's disk and locks");
-    }
-
     private void submit(Task<?> task, boolean isNext) {
         if (!task.isSlow && !isBusy) {
             run(task).run();
@@ -188,10 +180,9 @@ final class StateExecutor {
         while (!queue.isEmpty() && queue.getFirst().isSlow) {
             batch.add(queue.removeFirst());
         }
-        check.reset();
+        begin(batch.getFirst());
         Background.run(node, () -> runAll(batch), completions -> {
-            check.cancel();
-            observe(null);
+            watch.end();
             completions.get().forEach(Runnable::run);
             batch.forEach(this::finished);
             proceed();
@@ -201,10 +192,9 @@ final class StateExecutor {
     private List<Runnable> runAll(List<Task<?>> batch) {
         var completions = new ArrayList<Runnable>(batch.size());
         for (var task : batch) {
-            running = task;
+            begin(task);
             completions.add(run(task));
         }
-        running = null;
         return completions;
     }
 
@@ -214,25 +204,8 @@ final class StateExecutor {
         }
     }
 
-    @SuppressWarnings("ReferenceEquality") // Progress means that another task is running.
-    private void checkProgress() {
-        var current = running;
-        if (current == null || current != observed) {
-            observe(current);
-            return;
-        }
-        observedFor = observedFor.plus(CHECK_INTERVAL);
-        if (observedFor.toSeconds() % STALL_TIMEOUT.toSeconds() == 0) {
-            onStall.run();
-        }
-    }
-
-    private void observe(@Nullable Task<?> task) {
-        boolean wasStalled = stall().isPresent();
-        observed = task;
-        observedFor = Duration.ZERO;
-        if (wasStalled) {
-            onStall.run();
-        }
+    private void begin(Task<?> task) {
+        activity = task.activity;
+        watch.begin();
     }
 }

@@ -22,6 +22,9 @@ final class AdminOperations {
     private final Slot<Membership> change = new Slot<>();
     private final Slot<String> transfer = new Slot<>();
 
+    /** Why the change was aborted. That is reported only once it has been rolled back, as another leader may resume it. */
+    private Optional<String> abortion = Optional.empty();
+
     /** The operation of one kind that is in progress. Both fields are null if there is none. */
     private static final class Slot<T> {
         private @Nullable T target;
@@ -69,6 +72,20 @@ final class AdminOperations {
         return change.track(target, answer);
     }
 
+    /** Returns the promise of the change in progress if that has the given target, so that a retry joins it. */
+    Optional<Promise<Membership>> changeTo(Membership target) {
+        return target.equals(change.target) ? Optional.ofNullable(change.promise) : Optional.empty();
+    }
+
+    /** Reports an aborted change if its rollback is complete. Call this after the notices of each step. */
+    void noticesEnded(boolean isChangingMembers) {
+        var reason = abortion;
+        if (reason.isPresent() && !isChangingMembers) {
+            abortion = Optional.empty();
+            change.complete(failed(ErrorCode.ABORT, reason.get()));
+        }
+    }
+
     /** Returns the promise for a leadership transfer, given the core's answer. There is no answer before the start. */
     Promise<String> trackTransfer(String target, Optional<Answer> answer) {
         return transfer.track(target, answer);
@@ -80,8 +97,8 @@ final class AdminOperations {
             case Notice.MembershipSettled(var index, var members)
             when members.equals(change.target) -> change.complete(new Outcome.Ok<>(members));
             case Notice.MembershipChangeAborted(var target, var reason) -> {
-                log.warn("{} {}: the membership change to {} was aborted: {}", self, group, target, reason);
-                change.complete(failed(ErrorCode.ABORT, reason));
+                log.warn("{} {}: this node has stopped the membership change to {}: {}", self, group, target, reason);
+                abortion = Optional.of(reason);
             }
             case Notice.TransferAborted(var target, var reason) -> {
                 log.warn("{} {}: the leadership transfer to {} was aborted: {}", self, group, target, reason);
@@ -102,8 +119,9 @@ final class AdminOperations {
         transfer.complete(new Outcome.Unknown<>(error));
     }
 
-    /** The next leader completes a change that has become joint, but this node may never hear of it. */
+    /** The next leader completes the change or rolls it back, but this node may never hear of it. */
     private void lostLeadership(Optional<String> leader) {
+        abortion = Optional.empty();
         change.complete(new Outcome.Unknown<>(new RpcError(
                 ErrorCode.TIMEOUT,
                 self + " lost leadership during the change; check the membership to see whether it completed")));

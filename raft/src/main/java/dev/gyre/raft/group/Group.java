@@ -5,6 +5,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.SimulationHooks;
+import dev.gyre.core.health.Part;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftLoad;
 import dev.gyre.raft.RaftOptions;
@@ -25,6 +26,7 @@ import dev.gyre.raft.core.MembershipState;
 import dev.gyre.raft.core.Message;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.core.Output;
+import dev.gyre.raft.core.PendingChange;
 import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RaftCore;
@@ -97,6 +99,9 @@ public final class Group<E> implements JoiningReplica<E> {
     /** Nor is it ready if it trails its leader by more than this many election timeouts. */
     private static final int LAG_TIMEOUTS = 20;
 
+    /** A leader that is in doubt is challenged once in this many election timeouts. */
+    private static final int CHALLENGE_TIMEOUTS = 3;
+
     private static final String NOT_RUNNING = "the log is still being read";
 
     /** The parts of a group that exist only after its log has been read. */
@@ -116,6 +121,8 @@ public final class Group<E> implements JoiningReplica<E> {
     private final WireMessages<E> wire;
     private final GroupMetrics metrics;
     private final Readiness readiness;
+    private final GroupHealth health;
+    private final LeaderDoubt doubt;
     private final SimulationHooks hooks;
     private final BatchThrottle batchThrottle;
     private final LogMemoryBudget.Share memoryShare;
@@ -137,6 +144,10 @@ public final class Group<E> implements JoiningReplica<E> {
     private boolean awaitsTurnEnd;
 
     private boolean isStopped;
+    private long acknowledgedArrivalNanos;
+
+    /** A node that has stalled lets the others campaign first until this time. */
+    private long avoidsLeadershipUntilNanos;
 
     /** The latest transfer of leadership that was started because this replica is stopping or its node is draining. */
     private Optional<Promise<String>> handOver = Optional.empty();
@@ -161,8 +172,16 @@ public final class Group<E> implements JoiningReplica<E> {
         var census = shared.census();
         var timing = options.settings().timing();
         this.wire = new WireMessages<>(options.group(), options.codec());
-        this.metrics = new GroupMetrics(monitoring, options.group(), census.groups());
-        this.readiness = new Readiness(monitoring, options.group(), this::read, electionTimeouts(LAG_TIMEOUTS));
+        this.metrics = new GroupMetrics(monitoring, shared.isMetered(), options.group(), census.groups());
+        this.readiness = new Readiness(
+                monitoring,
+                options.group(),
+                this::read,
+                electionTimeouts(LAG_TIMEOUTS),
+                shared.health().stallTimeoutNanos());
+        this.health = new GroupHealth(shared.health(), loop.nodeId(), options, loop.nowNanos());
+        this.doubt = new LeaderDoubt(health.commitLimitNanos(), electionTimeouts(CHALLENGE_TIMEOUTS));
+        this.avoidsLeadershipUntilNanos = loop.nowNanos();
         this.hooks = SimulationHooks.of(shared.node());
         this.batchThrottle = new BatchThrottle(census);
         this.memoryShare = shared.memoryBudget().share(this::compactLog);
@@ -171,7 +190,7 @@ public final class Group<E> implements JoiningReplica<E> {
         this.logWriter = new LogWriter<>(label, loop, options.durability().stallTimeout(), new LogListener());
         this.commitNotices = new CommitNoticeCoalescer<>(loop, census, shared.delayedTasks(), this::sendFromCore);
         this.deferredSends = new DeferredSends<Proposal<E>>(this::sendFromCore);
-        this.snapshotter = new Snapshotter<>(label, loop, logWriter, events);
+        this.snapshotter = new Snapshotter<>(label, loop, logWriter, events, health.snapshots());
         this.tickTimer = new TickTimer(
                 options.group(), timing, loop, census, shared.liveness(), shared.firstElections(), this::tick);
         this.quiescence = new Quiescence(timing, loop, census, shared.liveness(), new SleepingReplica());
@@ -339,6 +358,16 @@ public final class Group<E> implements JoiningReplica<E> {
 
     /** See {@code RaftService.problems}. */
     public List<String> problems() {
+        var problems = new ArrayList<>(ownProblems());
+        problems.addAll(health.problems());
+        return problems;
+    }
+
+    GroupHealth health() {
+        return health;
+    }
+
+    private List<String> ownProblems() {
         var problems = new ArrayList<>(running == null ? List.<String>of() : running.filter.problems());
         for (var damage : logWriter.damages()) {
             problems.add(damage + ". The next snapshot replaces the damaged data; check the disk");
@@ -476,9 +505,46 @@ public final class Group<E> implements JoiningReplica<E> {
     @Override
     public Promise<Membership> changeMembership(Membership target) {
         var refusal = refusal();
-        return refusal.isPresent()
-                ? unavailable(refusal.get())
-                : adminOperations.trackChange(target, step(new Input.ChangeMembership<>(target)));
+        if (refusal.isPresent()) {
+            return unavailable(refusal.get());
+        }
+        resumeInheritedChange();
+        return adminOperations
+                .changeTo(target)
+                .orElseGet(() -> adminOperations.trackChange(target, step(new Input.ChangeMembership<>(target))));
+    }
+
+    /** Returns the change whose new voters are catching up, if this node is the leader. It can still be cancelled. */
+    Optional<PendingChange> pendingChange() {
+        resumeInheritedChange();
+        return running().core.pendingChange();
+    }
+
+    /** Cancels the {@link #pendingChange}, and returns the promise of that change. */
+    Promise<Membership> cancelChange(PendingChange change, String reason) {
+        var promise = adminOperations.changeTo(change.target()).orElseThrow();
+        running().core.requestCancellation(reason);
+        step(new Input.Tick<>());
+        return promise;
+    }
+
+    /** Continues a change that an earlier leader has begun, which then finishes or is rolled back by its deadline. */
+    private void resumeInheritedChange() {
+        var parts = running;
+        if (parts != null && !isStopped && leadership.role() == RoleName.LEADER && !parts.core.isChangingMembers()) {
+            parts.filter.inheritedChange().ifPresent(change -> {
+                log.info("{}: resuming the membership change to {}", label, change.target());
+                parts.core.resumeChange(change, loop.nowNanos());
+                var unused = adminOperations.trackChange(change.target(), Optional.of(new Answer.Started()));
+                quiescence.wake();
+                step(new Input.Tick<>());
+            });
+        }
+    }
+
+    @Override
+    public boolean wasRemoved(String node) {
+        return running().filter.wasRemoved(node);
     }
 
     @Override
@@ -596,6 +662,7 @@ public final class Group<E> implements JoiningReplica<E> {
     public void stop() {
         isStopped = true;
         loop.cancelTimers();
+        health.stop();
         commitNotices.stop();
         quiescence.stop();
         batchThrottle.leadershipChanged();
@@ -635,6 +702,31 @@ public final class Group<E> implements JoiningReplica<E> {
             quiescence.receive(src, beat, deliver);
         } else {
             deliver.run();
+        }
+    }
+
+    /**
+     * Takes note that data from a peer is still arriving, behind which its heartbeats or acknowledgements may be waiting.
+     * That counts as a sign of life in both directions. It does so for a limited time only, because the data may belong
+     * to another service, or be too slow to be of any use.
+     */
+    public void arriving(String src) {
+        var parts = running;
+        long now = loop.nowNanos();
+        if (parts == null || isStopped || quiescence.isAsleep() || parts.filter.isCoreSuspended()) {
+            return;
+        }
+        long interval = options.settings().timing().heartbeatIntervalNanos();
+        long silence = parts.filter.leaderSilenceNanos();
+        if (leadership.role() == RoleName.LEADER) {
+            step(new Input.Received<>(new Message.HeartbeatAck<>(src, loop.nodeId(), leadership.term(), 0)));
+        } else if (leadership.leader().equals(Optional.of(src))
+                && silence > interval
+                && silence < health.commitLimitNanos()
+                && now - acknowledgedArrivalNanos >= interval) {
+            acknowledgedArrivalNanos = now;
+            step(new Input.Received<>(new Message.Heartbeat<>(src, loop.nodeId(), leadership.term(), 0, 0)));
+            send(src, new RaftHeartbeatAck(name(), leadership.term(), 0));
         }
     }
 
@@ -716,11 +808,13 @@ public final class Group<E> implements JoiningReplica<E> {
     // ---- time
 
     private void tick() {
-        if (quiescence.skipsTick()) {
-            return;
-        }
         var parts = running();
         long now = loop.nowNanos();
+        boolean isSkipped = quiescence.skipsTick();
+        checkProgress(parts, isSkipped);
+        if (isSkipped) {
+            return;
+        }
         logWriter.restIfIdle();
         parts.damageReporter.update(logWriter.damages(), lackingEntries(parts.core));
         parts.proposals.expire(now, leadership.role());
@@ -732,11 +826,17 @@ public final class Group<E> implements JoiningReplica<E> {
             reads.expire(now, admission::readTimeoutReason);
         }
         admission.checkCaughtUp();
+        resumeInheritedChange();
         if (selfPersistence != null) {
             cutLog();
             selfPersistence.tendCheckpoint(parts.core);
         }
         refusal().ifPresent(parts.proposals::failQueued);
+        parts.core.doubtLeader(doubt.isInDoubt(now));
+        if (doubt.takeChallenge(now) && !parts.filter.isCoreSuspended() && !health.hasStalled(Part.APPLY)) {
+            parts.core.requestChallenge();
+            step(new Input.Tick<>());
+        }
         if (parts.filter.isCoreSuspended()) {
             tickTimer.arm(now + options.settings().timing().electionTimeoutMinNanos());
         } else if (tickTimer.shouldTickCore(leadership, parts.core.nextDeadlineNanos())) {
@@ -744,13 +844,30 @@ public final class Group<E> implements JoiningReplica<E> {
                     && parts.filter.refreshRoster(!shared.census().hasManyGroups())) {
                 parts.core.requestNoOp();
             }
-            parts.core.avoidLeadership(shared.liveness().isDraining());
+            parts.core.avoidLeadership(shared.liveness().isDraining() || now - avoidsLeadershipUntilNanos < 0);
             step(new Input.Tick<>());
         } else {
             tickTimer.arm(parts.core.nextDeadlineNanos());
         }
         updateMonitoring();
         requestTurnEnd();
+    }
+
+    /** Updates the health, and gives up the leadership if another node may get further. */
+    private void checkProgress(Running<E> parts, boolean isAsleep) {
+        long commit = parts.core.commitIndex();
+        long applied = applyQueue.appliedIndex();
+        long now = loop.nowNanos();
+        health.sampleCommits(!isAsleep && leadership.leader().isPresent() ? parts.core.lastIndex() : 0, commit, now);
+        health.sampleDeliveries(applyQueue.isHeld() || (!isAsleep && applied < commit), applied);
+        if (shared.isProbed()) {
+            health.publish(this::ownProblems, now, isAsleep);
+        }
+        if (!isAsleep && health.hasStalled(Part.APPLY) && now - avoidsLeadershipUntilNanos >= 0) {
+            // A hand-over holds up proposals and may fail, so it is not tried again at once.
+            avoidsLeadershipUntilNanos = now + shared.health().stallTimeoutNanos();
+            handOverLeadership();
+        }
     }
 
     /**
@@ -771,10 +888,12 @@ public final class Group<E> implements JoiningReplica<E> {
     }
 
     private void updateMonitoring() {
-        if (metrics.isExported() && !isStopped) {
+        if (shared.isProbed() && !isStopped) {
             var filter = running().filter;
             boolean hearsLeader = filter.hearsLeader(electionTimeouts(LEADER_SILENCE_TIMEOUTS));
-            metrics.updateGauges(status(), hearsLeader);
+            if (metrics.isExported()) {
+                metrics.updateGauges(status(), hearsLeader);
+            }
             var obstacle =
                     filter.obstacle().or(() -> hearsLeader ? Optional.empty() : Optional.of("no leader is known"));
             readiness.update(obstacle, applyQueue.appliedIndex(), loop.nowNanos());
@@ -797,6 +916,7 @@ public final class Group<E> implements JoiningReplica<E> {
                         leadership, batch -> step(new Input.Propose<>(batch)).orElseThrow());
             }
             if (reads.hasWaiting() && leadership.leader().isPresent()) {
+                doubt.asked(loop.nowNanos());
                 reads.flush(ticket -> step(new Input.Read<>(ticket)));
             }
             logWriter.sync();
@@ -856,6 +976,9 @@ public final class Group<E> implements JoiningReplica<E> {
         for (var notice : output.notices()) {
             noticed(parts, notice);
         }
+        if (!output.notices().isEmpty()) {
+            adminOperations.noticesEnded(parts.core.isChangingMembers());
+        }
         if (output.restore().isPresent()) {
             // A slow follower may receive one snapshot after another without ever taking one itself.
             deleteOldSnapshots(parts);
@@ -871,6 +994,9 @@ public final class Group<E> implements JoiningReplica<E> {
 
     private void readDecided(ReadOutcome outcome) {
         var promises = reads.decided(outcome);
+        if (outcome instanceof ReadOutcome.Ready) {
+            doubt.clear();
+        }
         if (outcome instanceof ReadOutcome.Ready ready && !promises.isEmpty()) {
             applyQueue.addReads(promises, ready.index());
         }
@@ -891,6 +1017,10 @@ public final class Group<E> implements JoiningReplica<E> {
     }
 
     private void leadershipChanged(Notice.LeadershipChanged changed) {
+        if (changed.term() != leadership.term()) {
+            doubt.clear();
+            running().core.doubtLeader(false);
+        }
         leadership = changed;
         if (selfPersistence != null && changed.role() == RoleName.LEADER) {
             selfPersistence.elected(running().core);

@@ -1,7 +1,11 @@
 package dev.gyre.raft.group;
 
+import dev.gyre.core.health.Section;
+import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.proposal.ProposalRouter;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The operations of a group that the engine of replicated state machines needs, and that applications do not. */
 public final class GroupInternals {
@@ -26,9 +30,14 @@ public final class GroupInternals {
         return group.refusal();
     }
 
-    /** Starts to transfer the leadership to another voter, if this node is the leader and there is one. */
-    public void handOverLeadership() {
-        group.handOverLeadership();
+    /** Returns the group's section of the node's health. A node hands over while a watch of applying has stalled there. */
+    public Section health() {
+        return group.health().section();
+    }
+
+    /** Makes the problems of the service that uses this group part of the node's health. */
+    public void addServiceProblems(Supplier<List<String>> problems) {
+        group.health().addServiceProblems(problems);
     }
 
     /**
@@ -39,5 +48,10 @@ public final class GroupInternals {
      */
     public void redeliver(long afterIndex, Runnable first) {
         group.redeliver(afterIndex, first);
+    }
+
+    /** Returns the options in effect, which the node's flags and limits may have changed. */
+    public RaftOptions<?> options() {
+        return group.options();
     }
 }

@@ -1,7 +1,6 @@
 package dev.gyre.raft.group;
 
 import dev.gyre.core.Monitoring;
-import dev.gyre.core.SimulationHooks;
 import dev.gyre.raft.RaftStatus;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.core.RoleName;
@@ -37,11 +36,11 @@ final class GroupMetrics {
     /**
      * @param ordinal the number of groups that the node had before this one
      */
-    GroupMetrics(Monitoring monitoring, String group, int ordinal) {
+    GroupMetrics(Monitoring monitoring, boolean isExported, String group, int ordinal) {
         boolean isSeparate = ordinal < SEPARATE_GROUPS_MAX;
         var label = isSeparate ? group : OTHER_GROUPS;
         this.group = group;
-        isExported = !monitoring.equals(Monitoring.NONE) && !(monitoring instanceof SimulationHooks);
+        this.isExported = isExported;
         gaugeRegistry = isSeparate ? monitoring : Monitoring.NONE;
         electionCounter = monitoring.counter("raft_elections", "Elections that this node has started.", label);
         leaderChangeCounter = monitoring.counter("raft_leader_changes", "New leaders that this node has seen.", label);

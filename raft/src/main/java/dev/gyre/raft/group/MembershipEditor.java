@@ -7,6 +7,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
 import dev.gyre.raft.core.Membership;
+import dev.gyre.raft.core.PendingChange;
 import dev.gyre.raft.core.RoleName;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +30,10 @@ public final class MembershipEditor {
             throw new IllegalArgumentException(
                     "invalid node id \"" + id + "\": a node id consists of 1 to 200 letters, digits, '.', '_' and '-'");
         }
+        if (id.startsWith("c") && !node.nodeIds().contains(id)) {
+            throw new IllegalArgumentException(
+                    "invalid node id \"" + id + "\": ids that begin with c are reserved for clients");
+        }
         return change(members -> {
             if (members.voters().contains(id)) {
                 throw new RpcError(ErrorCode.PRECONDITION_FAILED, id + " is already a member");
@@ -42,6 +47,13 @@ public final class MembershipEditor {
 
     /** See {@code RaftService.removeMember}. */
     public Promise<Membership> remove(String id) {
+        var pending = group.isRunning() ? group.pendingChange() : Optional.<PendingChange>empty();
+        if (pending.isPresent() && pending.get().newcomers().contains(id)) {
+            var before = pending.get().before();
+            return node.guarded(group.cancelChange(pending.get(), "it was cancelled by the removal of " + id)
+                    .then(outcome ->
+                            Promise.of(outcome instanceof Outcome.Failed ? new Outcome.Ok<>(before) : outcome)));
+        }
         return change(members -> {
             if (!members.all().contains(id)) {
                 throw new RpcError(

@@ -12,12 +12,17 @@ import java.util.function.Supplier;
  * <p>A follower's own commit index does not show whether it has caught up, because it never exceeds the follower's log.
  * The proof is a linearizable read, which completes when the node has applied everything that the leader had committed.
  * The proof lapses when the node loses its leader or falls behind again.
+ *
+ * <p>A node may also hear its leader and yet be unable to serve, for example if its own messages are lost. So it repeats
+ * the read from time to time, and the proof lapses if that fails.
  */
 final class Readiness {
     private final Monitoring monitoring;
     private final String component;
     private final Supplier<Promise<Long>> read;
     private final long lagMaxNanos;
+    private final long proofNanos;
+    private long nextProofNanos;
     private boolean hasCaughtUp;
     private boolean isReading;
     private String reported = "";
@@ -33,12 +38,14 @@ final class Readiness {
     /**
      * @param read starts a linearizable read
      * @param lagMaxNanos how far the node may fall behind its leader and still be ready
+     * @param proofNanos the time between reads while the node is ready
      */
-    Readiness(Monitoring monitoring, String group, Supplier<Promise<Long>> read, long lagMaxNanos) {
+    Readiness(Monitoring monitoring, String group, Supplier<Promise<Long>> read, long lagMaxNanos, long proofNanos) {
         this.monitoring = monitoring;
         this.component = "raft group " + group;
         this.read = read;
         this.lagMaxNanos = lagMaxNanos;
+        this.proofNanos = proofNanos;
         report("the node is reading its log, or waiting to be admitted");
     }
 
@@ -59,21 +66,23 @@ final class Readiness {
         if (obstacle.isPresent() || nowNanos - dueNanos > 0) {
             hasCaughtUp = false;
         }
-        if (hasCaughtUp) {
-            return;
+        if (!hasCaughtUp) {
+            report(obstacle.orElse("the node is catching up with the leader, or cannot reach it"));
         }
-        report(obstacle.orElse("the node is catching up with the leader"));
-        if (obstacle.isEmpty() && !isReading) {
+        if (obstacle.isEmpty() && !isReading && (!hasCaughtUp || nowNanos - nextProofNanos >= 0)) {
             isReading = true;
-            read.get().whenDone(outcome -> {
-                isReading = false;
-                if (outcome instanceof Outcome.Ok) {
-                    hasCaughtUp = true;
-                    dueIndex = 0;
-                    reported = "";
-                    monitoring.ready(component);
-                }
-            });
+            nextProofNanos = nowNanos + proofNanos;
+            read.get().whenDone(this::proved);
+        }
+    }
+
+    private void proved(Outcome<Long> outcome) {
+        isReading = false;
+        hasCaughtUp = outcome instanceof Outcome.Ok;
+        if (hasCaughtUp) {
+            dueIndex = 0;
+            reported = "";
+            monitoring.ready(component);
         }
     }
 

@@ -10,11 +10,13 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.SimulationHooks;
+import dev.gyre.core.loop.Arrivals;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.group.Group;
+import dev.gyre.raft.shared.ClusterState;
 import dev.gyre.raft.shared.EventLoop;
 import dev.gyre.raft.shared.GroupCensus;
 import dev.gyre.raft.shared.MessageSizeLimit;
@@ -24,6 +26,7 @@ import dev.gyre.raft.wire.RaftWire.Beat;
 import dev.gyre.raft.wire.RaftWire.RaftBeats;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeatAck;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,6 +50,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private static final Logger log = LoggerFactory.getLogger(GroupMultiplexer.class);
 
     private final NodeContext<RaftWire, Runnable> node;
+    private final RaftFlags flags;
     private final SharedResources shared;
     private final GroupLogs logs;
     private final LeaderBalancer balancer;
@@ -70,9 +74,11 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private final Map<String, Integer> deletions = new TreeMap<>();
 
     private boolean hasResumedDeletions;
+    private boolean isStarting = true;
 
     private GroupMultiplexer(NodeContext<RaftWire, Runnable> node, int manyGroups) {
         this.node = node;
+        this.flags = RaftFlags.in(node.arguments());
         this.shared = SharedResources.create(node, new GroupCensus(manyGroups), this::flush);
         this.logs = new GroupLogs(node::storage, shared.loop(), shared.census(), shared.memoryBudget());
         this.balancer = new LeaderBalancer(shared.loop(), node::nodeIds);
@@ -81,6 +87,10 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         this.absentGroups = new AbsentGroups(node::nowNanos);
         this.shutdown = new ShutdownSequence(node.timers(), this::shutDown);
         node.beforeEnd(shutdown);
+        if (flags.clusterState() != ClusterState.UNSTATED) {
+            node.timers().after(Duration.ZERO, () -> isStarting = false);
+        }
+        Arrivals.of(node).listen(peer -> shared.loop().runVital(() -> arriving(peer)));
     }
 
     /**
@@ -153,15 +163,17 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         }
         requested.codec().prepare();
         var options = new MessageSizeLimit(node.maxMessageBytes())
-                .fit(SimulatedRaft.withEarlySnapshots(requested, SimulationHooks.of(service)));
+                .fit(SimulatedRaft.withEarlySnapshots(flags.applyTo(requested), SimulationHooks.of(service)));
         var signals = service.vitalSignals();
         Consumer<RaftEvent<E>> events = event -> signals.send(toSignal.apply(event));
         var members = options.members().orElseGet(() -> Membership.of(node.nodeIds()));
+        // A group that the service adds later is created by a decision of the running cluster.
+        var state = isStarting ? flags.clusterState() : ClusterState.UNSTATED;
         var name = options.group();
         if (options.durability().isDurable()) {
             resumeDeletions();
         }
-        var resources = shared.forGroup(name, absentGroups.added(name));
+        var resources = shared.forGroup(name, absentGroups.added(name), state);
         var group = new Group<>(options, resources, events, this::leadershipChanged);
         var added = new HostedGroup<>(group, resources, logs.of(options), members);
         try {
@@ -333,6 +345,13 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     }
 
     /** Routes a message. Returns false if it is refused because its sender is not a member. */
+    private void arriving(String peer) {
+        if (shared.census().hasManyGroups()) {
+            shared.liveness().heard(peer);
+        }
+        List.copyOf(routes.values()).forEach(target -> target.group().arriving(peer));
+    }
+
     private boolean receive(String src, RaftWire wire) {
         if (shared.census().hasManyGroups()) {
             shared.liveness().heard(src);

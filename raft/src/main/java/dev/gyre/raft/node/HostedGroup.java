@@ -6,6 +6,7 @@ import dev.gyre.core.Timer;
 import dev.gyre.raft.bootstrap.JoinProtocol;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.group.Group;
+import dev.gyre.raft.shared.ClusterState;
 import dev.gyre.raft.shared.SharedResources;
 import dev.gyre.raft.wire.RaftWire;
 import java.time.Duration;
@@ -45,9 +46,11 @@ final class HostedGroup<E> {
         this.group = group;
         this.resources = resources;
         this.log = log;
-        this.members = members;
+        boolean mayFound = resources.clusterState() != ClusterState.EXISTING;
+        this.members = mayFound ? members : Membership.NONE;
         this.join = group.options().isAdmitting()
-                ? new JoinProtocol<>(resources.node(), resources.loop(), group.options(), members, group, log::open)
+                ? new JoinProtocol<>(
+                        resources.node(), resources.loop(), group.options(), members, mayFound, group, log::open)
                 : null;
     }
 

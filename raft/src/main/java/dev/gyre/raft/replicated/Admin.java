@@ -1,6 +1,7 @@
 package dev.gyre.raft.replicated;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.gyre.core.RefusesUnknownFields;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import java.util.List;
@@ -84,6 +85,7 @@ public sealed interface Admin {
      */
     @Requires(Role.ADMIN)
     @JsonTypeName("raft_add_member")
+    @RefusesUnknownFields
     record AddMember(String node, Optional<String> address) implements Admin {}
 
     /**

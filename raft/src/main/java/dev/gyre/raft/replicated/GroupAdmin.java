@@ -39,7 +39,7 @@ public final class GroupAdmin {
      * @param node the context of the enclosing service
      * @param options the options with which {@code raft} was embedded
      * @param problems returns the enclosing service's own problems that need an operator's attention, one sentence or
-     *     two each. It is called on the node's thread for each status request
+     *     two each. It is called on the node's thread for each status request, and about once a second
      * @throws IllegalArgumentException if the node already has a {@code GroupAdmin}
      * @throws IllegalStateException if the node has already started
      */

@@ -3,17 +3,20 @@ package dev.gyre.raft.shared;
 import dev.gyre.core.Monitoring;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.SimulationHooks;
+import dev.gyre.core.health.Health;
 import dev.gyre.raft.wire.RaftWire;
 
 /**
  * The resources that a node provides to each of its groups. A group passes on only what each collaborator needs.
  *
  * @param isKnownElsewhere whether other nodes may have a log of the group for which these resources were made
+ * @param clusterState whether the group may be founded
  */
 public record SharedResources(
         NodeContext<RaftWire, Runnable> node,
         EventLoop loop,
         Monitoring monitoring,
+        Health health,
         GroupCensus census,
         PeerLiveness liveness,
         Outbox outbox,
@@ -22,7 +25,8 @@ public record SharedResources(
         FirstElectionScheduler firstElections,
         FoundingTerm foundingTerm,
         long nodeStartNanos,
-        boolean isKnownElsewhere) {
+        boolean isKnownElsewhere,
+        ClusterState clusterState) {
 
     /**
      * Creates the resources of a node that is starting.
@@ -37,6 +41,7 @@ public record SharedResources(
                 node,
                 loop,
                 node.monitoring(),
+                Health.of(node),
                 census,
                 liveness,
                 new Outbox(loop, census, liveness, network::send, new MessageSizeLimit(node.maxMessageBytes())),
@@ -45,17 +50,18 @@ public record SharedResources(
                 new FirstElectionScheduler(census),
                 new FoundingTerm(),
                 node.nowNanos(),
-                false);
+                false,
+                ClusterState.UNSTATED);
     }
 
     /** Returns the resources for one group, with timers and meters that can be removed when the group is stopped. */
-    public SharedResources forGroup(String group, boolean isKnown) {
-        boolean isExported = !monitoring.equals(Monitoring.NONE) && !(monitoring instanceof SimulationHooks);
-        var own = isExported ? new GroupMonitoring(monitoring, group) : monitoring;
+    public SharedResources forGroup(String group, boolean isKnown, ClusterState state) {
+        var own = isProbed() ? new GroupMonitoring(monitoring, group) : monitoring;
         return new SharedResources(
                 node,
                 loop.newScope(),
                 own,
+                health,
                 census,
                 liveness,
                 outbox,
@@ -64,7 +70,18 @@ public record SharedResources(
                 firstElections,
                 foundingTerm,
                 nodeStartNanos,
-                isKnown);
+                isKnown,
+                state);
+    }
+
+    /** Returns whether anybody can ask if the node is ready: it is on a network, or in a simulation. */
+    public boolean isProbed() {
+        return !node.monitoring().equals(Monitoring.NONE) && !(node.monitoring() instanceof Health);
+    }
+
+    /** Returns whether the host exports meters. */
+    public boolean isMetered() {
+        return isProbed() && !(node.monitoring() instanceof SimulationHooks);
     }
 
     /** Removes the meters and the readiness of the group for which these resources were made. */

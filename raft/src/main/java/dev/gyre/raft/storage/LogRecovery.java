@@ -88,8 +88,8 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
             return pledge.acknowledgedEnd(); // exact, whereas the records around the damage give only a bound
         }
         // If no entry follows the damage, a pledge that covers the damaged batch shows where the log ended.
-        boolean isShort = pledge.batch() > scanner.sequence()
-                || (!replay.isEndKnown() && pledge.batch() >= lastDamagedBatch);
+        boolean isShort =
+                pledge.batch() > scanner.sequence() || (!replay.isEndKnown() && pledge.batch() >= lastDamagedBatch);
         var pledged = isShort ? pledge.acknowledgedEnd() : pledge.lacksUpTo();
         if (!replay.isEndKnown() && !isShort) {
             // The end is unknown, but not after this term. The leader of a later term has every committed entry.

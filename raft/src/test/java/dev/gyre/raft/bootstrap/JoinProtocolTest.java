@@ -34,12 +34,18 @@ class JoinProtocolTest {
             node.withGroups(1).loop(),
             RaftOptions.of(EntryCodec.bytes()).admitting(),
             founders,
+            true,
             new Replica(),
             MemoryLog::new);
     private long incarnation;
 
     /** A replica that only records its start. */
     private final class Replica implements JoiningReplica<byte[]> {
+        @Override
+        public boolean wasRemoved(String node) {
+            return false;
+        }
+
         @Override
         public void start(LogStorage<Proposal<byte[]>> storage, PersistedState<Proposal<byte[]>> state) {
             started.add(state);

@@ -119,7 +119,7 @@ public final class CoreMutants {
             new Mutant(
                     "votes in spite of a live leader",
                     "core/RoleContext",
-                    "return role instanceof Leader || withholdVotesUntilNanos - now > 0;",
+                    "return role instanceof Leader || (withholdVotesUntilNanos - now > 0 && !doubtsLeader);",
                     "return false;"),
             new Mutant(
                     "lease kept during a transfer",

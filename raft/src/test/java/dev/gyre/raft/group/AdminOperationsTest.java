@@ -31,6 +31,9 @@ class AdminOperationsTest {
         assertThat(unknown.outcome()).isInstanceOf(Outcome.Unknown.class);
         var aborted = changes.trackChange(AB, Optional.of(new Answer.Started()));
         changes.noticed(new Notice.MembershipChangeAborted(AB, "too slow"));
+        changes.noticesEnded(true);
+        assertThat(aborted.isDone()).as("while the learners are being removed").isFalse();
+        changes.noticesEnded(false);
         assertThat(aborted.outcome()).isInstanceOf(Outcome.Failed.class);
     }
 

@@ -366,19 +366,76 @@ class AdminTest {
     }
 
     @Test
-    void changeThatEndsWithTheLeadershipMayBeRetried() {
+    void changeThatOutlastsItsLeaderHasAnUnknownOutcomeAndIsFinishedByTheNext() {
         run(calm(), operator -> {
-            operator.lead("n0");
-            operator.ask("n0", () -> new Admin.RemoveMember("n2"), Outcome::orThrow);
-            operator.inject(new Fault.Pause("n2"));
+            beginToAddPausedNode(operator, outcome -> assertThat(outcome).isInstanceOf(Outcome.Unknown.class));
+            operator.inject(new Fault.Pause("n1"));
+            operator.pause(Duration.ofSeconds(2));
+            operator.inject(new Fault.Resume("n1"));
+            operator.pause(Duration.ofSeconds(2));
+            operator.inject(new Fault.Resume("n2"));
+            operator.pause(Duration.ofSeconds(2));
+            operator.status("n1", status -> assertThat(status.voters()).isEqualTo(NODES));
+        });
+    }
+
+    @Test
+    void changeIsRolledBackAtItsOriginalDeadlineAlthoughAllNodesRestart() {
+        run(calm(), operator -> {
+            beginToAddPausedNode(operator, outcome -> {});
+            operator.pause(Duration.ofSeconds(40));
+            List.of("n0", "n1").forEach(node -> operator.inject(new Fault.Crash(node)));
+            List.of("n0", "n1").forEach(node -> operator.inject(new Fault.Restart(node)));
+            operator.pause(Duration.ofSeconds(15));
+            operator.status("n1", status -> assertThat(status.members()).hasSize(3));
+            operator.pause(Duration.ofSeconds(7));
+            operator.status("n1", status -> assertThat(status.members()).hasSize(2));
+        });
+    }
+
+    @Test
+    void removingTheNewcomerCancelsItsAddition() {
+        run(calm(), operator -> {
+            beginToAddPausedNode(operator, refused(ErrorCode.ABORT, "cancelled"));
+            operator.ask("n1", () -> new Admin.RemoveMember("n2"), Outcome::orThrow);
+            operator.status("n0", status -> assertThat(status.members()).hasSize(2));
+        });
+    }
+
+    @Test
+    void repeatedAdditionWaitsForTheSameChange() {
+        run(calm(), operator -> {
+            beginToAddPausedNode(operator, Outcome::orThrow);
             operator.steps.add(() -> {
-                operator.run.after(Duration.ofMillis(300), () -> operator.run.inject(new Fault.Pause("n1")));
+                operator.run.after(Duration.ofSeconds(1), () -> operator.run.inject(new Fault.Resume("n2")));
                 return after(operator.run, Duration.ofMillis(1));
             });
+            operator.ask("n0", () -> new Admin.AddMember("n2", Optional.empty()), Outcome::orThrow);
+        });
+    }
+
+    @Test
+    void idOfAClientCannotBeAdded() {
+        run(calm(), operator -> {
+            operator.lead("n0");
             operator.ask(
                     "n0",
-                    () -> new Admin.AddMember("n2", Optional.empty()),
-                    refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "leadership was lost"));
+                    () -> new Admin.AddMember("c1", Optional.empty()),
+                    refused(ErrorCode.MALFORMED_REQUEST, "reserved for clients"));
+        });
+    }
+
+    /** Removes n2, pauses it, and asks the leader n0 to add it again, without waiting for the answer. */
+    private static void beginToAddPausedNode(Operator operator, Consumer<Outcome<Admin>> check) {
+        operator.lead("n0");
+        operator.ask("n0", () -> new Admin.RemoveMember("n2"), Outcome::orThrow);
+        operator.inject(new Fault.Pause("n2"));
+        operator.pause(Duration.ofMillis(500)); // a late acknowledgement would show n2 as caught up
+        operator.steps.add(() -> {
+            operator.admin
+                    .call("n0", new Admin.AddMember("n2", Optional.empty()), TIMEOUT)
+                    .whenDone(check);
+            return after(operator.run, Duration.ofMillis(300));
         });
     }
 

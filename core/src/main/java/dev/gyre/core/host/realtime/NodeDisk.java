@@ -6,6 +6,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
+import dev.gyre.core.health.Watch;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ final class NodeDisk implements AutoCloseable {
 
     private final String nodeId;
     private final StorageOpener opener;
+    private final Watch watch;
     private final BackgroundExecutor syncer;
     private final SyncScheduler syncs;
     private final BackgroundExecutor worker;
@@ -36,10 +38,12 @@ final class NodeDisk implements AutoCloseable {
      *
      * @param threads the prefix of the thread names
      * @param loop runs a completion on the node's thread; it may be called from any thread
+     * @param watch is told of each sync
      */
-    NodeDisk(String nodeId, String threads, StorageOpener opener, Consumer<Runnable> loop) {
+    NodeDisk(String nodeId, String threads, StorageOpener opener, Consumer<Runnable> loop, Watch watch) {
         this.nodeId = nodeId;
         this.opener = opener;
+        this.watch = watch;
         this.syncer = new BackgroundExecutor(threads + "disk", 1, loop);
         this.syncs = new SyncScheduler(syncer, System::nanoTime);
         this.worker = new BackgroundExecutor(threads + "files", WORK_THREADS, loop);
@@ -47,9 +51,15 @@ final class NodeDisk implements AutoCloseable {
 
     Storage storage() {
         if (files == null) {
-            files = opener.open(syncs::submit, syncer::finished);
+            files = opener.open(sync -> syncs.submit(() -> runWatched(sync)), syncer::finished);
         }
         return files;
+    }
+
+    private void runWatched(Runnable sync) {
+        watch.begin();
+        sync.run();
+        watch.end();
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.health.HealthSource;
 import dev.gyre.core.loop.HostPort;
 import dev.gyre.core.loop.NodeLoop;
 import java.time.Duration;
@@ -79,6 +80,7 @@ public final class RealTimeNode implements AutoCloseable {
 
     private final Inbox<?> inbox;
     private final Transport transport;
+    private final HealthSource monitoring;
     private final NodeDisk disk;
     private final BlockingWorkPool backgroundWork;
     private final Thread thread = Thread.currentThread();
@@ -110,7 +112,9 @@ public final class RealTimeNode implements AutoCloseable {
     public RealTimeNode(Setup setup, Inbox<?> inbox, Transport transport, StorageOpener opener) {
         this.inbox = inbox;
         this.transport = transport;
-        this.disk = new NodeDisk(setup.id, setup.threads, opener, inbox::perform);
+        this.monitoring = transport.monitoring();
+        var health = monitoring.health();
+        this.disk = new NodeDisk(setup.id, setup.threads, opener, inbox::perform, health.watchDisk(setup.id));
         this.backgroundWork = new BlockingWorkPool(setup.id, setup.threads + "work", inbox::perform);
         this.random = new SplittableRandom(System.nanoTime()
                 ^ Long.rotateLeft(ProcessHandle.current().pid(), 32)
@@ -118,7 +122,7 @@ public final class RealTimeNode implements AutoCloseable {
         this.loop = new NodeLoop(new Port(), setup.id, setup.nodeIds, setup.arguments);
         this.spinPolicy = new AdaptiveSpin(setup.spin.toNanos());
         this.groupCommit = new GroupCommitDelay(RealTimeNode::nowNanos, inbox::staysEmpty);
-        this.watchdog = new Watchdog(log, setup.id, setup.threads + "watchdog", Watchdog.THRESHOLD);
+        this.watchdog = new Watchdog(log, setup.id, setup.threads + "watchdog", Watchdog.THRESHOLD, health.host());
     }
 
     /** Creates the node's service. An exception from the factory propagates. */
@@ -133,6 +137,11 @@ public final class RealTimeNode implements AutoCloseable {
      */
     public @Nullable PayloadTypes<?> protocolOf(String type) {
         return loop.protocolOf(type);
+    }
+
+    /** Reports that data is still arriving from a peer; see {@link dev.gyre.core.loop.Arrivals}. Thread-safe. */
+    public void arriving(String peer) {
+        inbox.perform(() -> loop.arriving(peer));
     }
 
     /**
@@ -331,7 +340,7 @@ public final class RealTimeNode implements AutoCloseable {
 
         @Override
         public Monitoring monitoring() {
-            return transport.monitoring();
+            return monitoring;
         }
 
         @Override

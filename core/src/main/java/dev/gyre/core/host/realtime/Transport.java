@@ -1,10 +1,11 @@
 package dev.gyre.core.host.realtime;
 
 import dev.gyre.core.Authorizer;
-import dev.gyre.core.Monitoring;
 import dev.gyre.core.PeerDirectory;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.health.Health;
+import dev.gyre.core.health.HealthSource;
 import dev.gyre.core.loop.HostPort;
 import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
@@ -55,9 +56,9 @@ public interface Transport {
         return Integer.MAX_VALUE;
     }
 
-    /** See {@link dev.gyre.core.NodeContext#monitoring}. */
-    default Monitoring monitoring() {
-        return Monitoring.NONE;
+    /** Returns the receiver of the node's meters and health. The node calls this once. */
+    default HealthSource monitoring() {
+        return new Health(System::nanoTime, Health.DEFAULT_STALL_TIMEOUT);
     }
 
     /** Returns the host's addresses of peers. The node's loop tracks membership itself. */

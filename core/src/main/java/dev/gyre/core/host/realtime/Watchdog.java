@@ -1,12 +1,17 @@
 package dev.gyre.core.host.realtime;
 
+import dev.gyre.core.health.Part;
+import dev.gyre.core.health.Section;
+import dev.gyre.core.health.Watch;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 
 /**
- * Logs the stack of a node's thread when one turn of its loop takes too long, which usually means that a step blocks.
+ * The observer of a node's thread. When one turn of the loop takes too long, which usually means that a step blocks, it
+ * logs the thread's stack, and the node's health shows the stall.
  *
  * <p>The node counts its turns, and the watchdog's own thread samples the count. That costs the node one store per
  * turn, and no reading of the clock. The watchdog counts samples rather than elapsed time, so a pause of the whole
@@ -29,6 +34,7 @@ final class Watchdog implements AutoCloseable {
     private final String nodeId;
     private final Thread node;
     private final Duration threshold;
+    private final Watch turns;
     private final Thread thread;
 
     /** The number of the node's turn, negated while the node is idle. */
@@ -45,11 +51,16 @@ final class Watchdog implements AutoCloseable {
     private long unreported;
 
     /** Creates a watchdog for the calling thread. It is idle until {@link #resume}. */
-    Watchdog(Logger log, String nodeId, String threadName, Duration threshold) {
+    Watchdog(Logger log, String nodeId, String threadName, Duration threshold, Section health) {
         this.log = log;
         this.nodeId = nodeId;
         this.node = Thread.currentThread();
         this.threshold = threshold;
+        this.turns = health.watch(
+                Part.THREAD,
+                "thread",
+                seconds -> "the thread of " + nodeId + " has been blocked for " + seconds
+                        + " s, so the node handles no messages. Its log shows where");
         this.thread = Thread.ofPlatform().name(threadName).daemon().unstarted(this::watch);
     }
 
@@ -82,6 +93,7 @@ final class Watchdog implements AutoCloseable {
             long current = progress.get();
             unchanged = current == last ? unchanged + 1 : 0;
             last = current;
+            turns.sample(current > 0, unchanged == 0);
             if (current <= 0 && unchanged > 0) {
                 sleepWhileIdle(current);
             } else {
@@ -91,6 +103,7 @@ final class Watchdog implements AutoCloseable {
                 awaitNextSample();
             }
         }
+        turns.end();
     }
 
     private void sleepWhileIdle(long idle) {
@@ -129,12 +142,16 @@ final class Watchdog implements AutoCloseable {
         if (progress.get() != blockedTurn) {
             return; // the stack may be that of a later turn
         }
+        boolean isSyncing =
+                Arrays.stream(stack).anyMatch(frame -> frame.getClassName().equals(SyncScheduler.class.getName()));
         log.warn(
-                "{} has been blocked for more than {} ms, and handles no messages or timers meanwhile{}."
-                        + " Move blocking work to NodeContext.background(…)",
+                "{} has been blocked for more than {} ms, and handles no messages or timers meanwhile{}. {}",
                 nodeId,
                 threshold.toMillis(),
                 unreported == 0 ? "" : " (" + unreported + " more times since the last report)",
+                isSyncing
+                        ? "It is waiting for a sync: check the disk"
+                        : "Move blocking work to NodeContext.background(…)",
                 new BlockedAt(node.getName(), stack));
         nextReportNanos = now + threshold.toNanos() * THRESHOLDS_PER_REPORT;
         unreported = 0;

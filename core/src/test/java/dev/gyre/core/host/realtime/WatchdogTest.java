@@ -6,6 +6,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.mockingDetails;
 import static org.mockito.Mockito.verifyNoInteractions;
 
+import dev.gyre.core.health.Health;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -20,11 +21,12 @@ class WatchdogTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final Logger log = mock(Logger.class);
+    private final Health health = new Health(System::nanoTime, Duration.ofMillis(100));
     private Watchdog watchdog;
 
     @BeforeEach
     void start() {
-        watchdog = new Watchdog(log, "n1", NAME, Duration.ofMillis(100));
+        watchdog = new Watchdog(log, "n1", NAME, Duration.ofMillis(100), health.host());
         watchdog.start();
     }
 
@@ -61,6 +63,16 @@ class WatchdogTest {
         assertThat(((Throwable) arguments[arguments.length - 1]).getStackTrace())
                 .extracting(StackTraceElement::getMethodName)
                 .contains("blockUntilReported");
+    }
+
+    @Test
+    void blockedTurnShowsInTheHealthUntilItEnds() {
+        watchdog.resume();
+        await().atMost(TIMEOUT).until(() -> !health.notReadyReasons().isEmpty());
+        assertThat(health.notReadyReasons()).singleElement().asString().startsWith("thread: the thread of n1");
+
+        watchdog.suspend();
+        await().atMost(TIMEOUT).until(() -> health.notReadyReasons().isEmpty());
     }
 
     @Test

@@ -1,0 +1,113 @@
+package dev.gyre.core.health;
+
+import dev.gyre.core.NodeContext;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Everything that is known to be wrong with one node. The probes, the status, the problems of a Raft group and the
+ * health metrics are all views of it, so they cannot disagree.
+ *
+ * <p>It has two kinds of input. A {@link Finding} needs an operator: a {@link Part} has stalled, or some code has
+ * reported a problem. A reason for {@linkplain #notReady not being ready} may pass by itself, as an election does.
+ *
+ * <p>No method waits for the node's thread, and stalls are computed when they are asked for, so the answers stay true
+ * while that thread is blocked. Thread-safe.
+ */
+public final class Health implements HealthSource {
+    /** Far longer than a step or a sync takes on a busy machine, and shorter than the usual periods of probes. */
+    public static final Duration DEFAULT_STALL_TIMEOUT = Duration.ofSeconds(5);
+
+    private final LongSupplier clockNanos;
+    private final long stallTimeoutNanos;
+    private final Section host;
+    private final Map<String, Section> groups = new ConcurrentSkipListMap<>();
+    private final Map<String, String> reasons = new ConcurrentSkipListMap<>();
+
+    /** @param clockNanos a monotonic clock that any thread may read */
+    public Health(LongSupplier clockNanos, Duration stallTimeout) {
+        this.clockNanos = clockNanos;
+        this.stallTimeoutNanos = stallTimeout.toNanos();
+        this.host = new Section(clockNanos, stallTimeoutNanos);
+    }
+
+    /** Returns the health of a node. If its host keeps none, the result is a new one that only the caller knows. */
+    public static Health of(NodeContext<?, ?> node) {
+        return node.monitoring() instanceof HealthSource source
+                ? source.health()
+                : new Health(node::nowNanos, DEFAULT_STALL_TIMEOUT);
+    }
+
+    @Override
+    public Health health() {
+        return this;
+    }
+
+    public long stallTimeoutNanos() {
+        return stallTimeoutNanos;
+    }
+
+    /** Returns the section for the parts that all services of the node depend on. */
+    public Section host() {
+        return host;
+    }
+
+    /** Adds the watch of the node's disk. */
+    public Watch watchDisk(String node) {
+        return host.watch(
+                Part.DISK,
+                "disk",
+                seconds -> "the disk of " + node + " has not completed a sync for " + seconds
+                        + " s, so the node stores nothing. Check the disk, and do not stop another node meanwhile");
+    }
+
+    /** Adds an empty section for a group, which replaces any earlier one of that name. */
+    public Section addGroup(String name) {
+        var section = new Section(clockNanos, stallTimeoutNanos);
+        groups.put(name, section);
+        return section;
+    }
+
+    public void removeGroup(String name, Section section) {
+        groups.remove(name, section);
+    }
+
+    @Override
+    public void notReady(String component, String reason) {
+        reasons.put(component, reason);
+    }
+
+    @Override
+    public void ready(String component) {
+        reasons.remove(component);
+    }
+
+    /** Returns the findings of at least the given severity: those of the host, and then those of each group. */
+    public List<Finding> findings(Severity least) {
+        return sections()
+                .flatMap(section -> section.findings().stream())
+                .filter(finding -> finding.severity().isAtLeast(least))
+                .toList();
+    }
+
+    /** Returns {@code "component: reason"} for everything that keeps the node from serving. */
+    public List<String> notReadyReasons() {
+        return Stream.concat(
+                        findings(Severity.NOT_READY).stream().map(Finding::toString),
+                        reasons.entrySet().stream().map(entry -> entry.getKey() + ": " + entry.getValue()))
+                .toList();
+    }
+
+    /** Returns the longest time for which a part has been stalled in any section, or 0 if it makes progress in all. */
+    public long stalledNanos(Part part) {
+        return sections().mapToLong(section -> section.stalledNanos(part)).max().orElse(0);
+    }
+
+    private Stream<Section> sections() {
+        return Stream.concat(Stream.of(host), groups.values().stream());
+    }
+}

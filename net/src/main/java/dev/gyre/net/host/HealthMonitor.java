@@ -1,0 +1,170 @@
+package dev.gyre.net.host;
+
+import dev.gyre.core.health.Finding;
+import dev.gyre.core.health.Health;
+import dev.gyre.core.health.Part;
+import dev.gyre.core.health.Severity;
+import dev.gyre.core.health.Watch;
+import dev.gyre.core.host.DirectoryStorage;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The network host's share of a node's {@link Health}. On a thread of its own, it checks that the node's files are still
+ * there and that its certificate is valid, and logs when a finding of the host appears or ends. It also exports the
+ * health as meters. Thread-safe.
+ */
+final class HealthMonitor implements MeterBinder, AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(HealthMonitor.class);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private final String nodeId;
+    private final Health health;
+    private final Supplier<Optional<X509Certificate>> certificates;
+    private final Supplier<Optional<String>> transition;
+    private final Watch folderWatch;
+    private final Thread thread;
+    private volatile @Nullable DirectoryStorage storage;
+    private volatile double expirySeconds = Double.NaN;
+
+    /** The severity with which each component was last logged. Only the monitor's thread uses it. */
+    private final Map<String, Severity> logged = new TreeMap<>();
+
+    /** @param transition returns that the node is starting or shutting down, if it is */
+    HealthMonitor(
+            String nodeId,
+            Health health,
+            Supplier<Optional<X509Certificate>> certificates,
+            Supplier<Optional<String>> transition) {
+        this.nodeId = nodeId;
+        this.health = health;
+        this.certificates = certificates;
+        this.transition = transition;
+        // This notices a hung disk at a node that has nothing to write.
+        this.folderWatch = health.host()
+                .watch(
+                        Part.DISK,
+                        "disk",
+                        seconds -> "the disk of " + nodeId + " has not answered for " + seconds
+                                + " s. Check the disk, and do not stop another node meanwhile");
+        this.thread =
+                Thread.ofPlatform().name("gyre-" + nodeId + "-health").daemon().unstarted(this::run);
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    void watch(DirectoryStorage files) {
+        storage = files;
+    }
+
+    /** Returns a description of a file that has vanished from the node's folder, if there is one. */
+    Optional<String> checkFiles() {
+        return Optional.ofNullable(storage).flatMap(DirectoryStorage::checkFiles);
+    }
+
+    List<String> notReadyReasons() {
+        return transition.get().map(List::of).orElseGet(health::notReadyReasons);
+    }
+
+    List<String> findings(Severity least) {
+        return health.findings(least).stream().map(Finding::toString).toList();
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                check();
+                logChanges();
+                Thread.sleep(CHECK_INTERVAL);
+            }
+        } catch (InterruptedException closed) {
+            log.trace("{}: the health monitor has ended", nodeId);
+        }
+    }
+
+    private void check() {
+        var findings = new ArrayList<Finding>();
+        folderWatch.begin();
+        checkFiles().ifPresent(loss -> findings.add(new Finding("files", Severity.NOT_READY, loss)));
+        folderWatch.end();
+        certificates.get().ifPresent(certificate -> {
+            var validity = new Validity(
+                    certificate.getNotBefore().toInstant(),
+                    certificate.getNotAfter().toInstant());
+            expirySeconds = validity.end().getEpochSecond();
+            validity.findingAt(Instant.now(), nodeId).ifPresent(findings::add);
+        });
+        health.host().report(findings);
+    }
+
+    private void logChanges() {
+        var before = new TreeMap<>(logged);
+        logged.clear();
+        for (var finding : health.host().findings()) {
+            logged.put(finding.component(), finding.severity());
+            if (before.remove(finding.component()) != finding.severity()) {
+                log.warn("{}: {}", nodeId, finding.text());
+            }
+        }
+        before.keySet().forEach(component -> log.info("{}: the problem with the {} has ended", nodeId, component));
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        var tags = Tags.of("node", nodeId);
+        gauge(
+                registry,
+                "ready",
+                "1 if the node is ready, else 0.",
+                tags,
+                () -> notReadyReasons().isEmpty() ? 1 : 0);
+        gauge(
+                registry,
+                "problems",
+                "Problems that need an operator's attention.",
+                tags,
+                () -> health.findings(Severity.WARNING).size());
+        for (var part : Part.values()) {
+            gauge(
+                    registry,
+                    "stalled.seconds",
+                    "Time for which a part has made no progress, or 0 while that is within its limit.",
+                    tags.and("of", part.label()),
+                    () -> health.stalledNanos(part) / 1e9);
+        }
+        if (certificates.get().isPresent()) {
+            gauge(
+                    registry,
+                    "certificate.expiry.seconds",
+                    "When the node's certificate expires, in seconds since 1970.",
+                    tags,
+                    () -> expirySeconds);
+        }
+    }
+
+    private static void gauge(MeterRegistry registry, String name, String help, Tags tags, Supplier<Number> value) {
+        Gauge.builder("gyre." + name, value).tags(tags).description(help).register(registry);
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}
