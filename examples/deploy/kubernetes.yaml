@@ -8,7 +8,13 @@
 #     openssl rand -hex 32 >admin.token; openssl rand -hex 32 >app.token
 #     printf 'operator admin %s\napp write %s\n' "$(cat admin.token)" "$(cat app.token)" >tokens
 #     kubectl create secret generic kv-tokens --from-file=tokens
+#     kubectl create configmap kv-founding --from-literal=enabled=true
 #     kubectl apply -f examples/deploy/kubernetes.yaml
+#     kubectl rollout status statefulset kv
+#     kubectl delete configmap kv-founding
+#
+# The pods found the store only while that ConfigMap exists. Without it, pods that have lost their volumes wait for the
+# others, instead of founding a second, empty store.
 #
 # Administer it from any of its pods. The token goes through standard input, which keeps it out of process lists:
 #
@@ -20,7 +26,7 @@
 # A client pod needs the label kv-client: "true", a token, and the CA certificate. Copy that from a pod, because
 # the secret kv-ca also holds the CA's private key: kubectl exec kv-0 -- cat /tls/ca.crt >ca.crt
 #
-# To grow, start the pods and then add them. Pods from kv-3 on start with --join, and are not ready until they are added:
+# To grow, start the pods and then add them. New pods are not ready until they are added:
 #
 #     kubectl scale statefulset kv --replicas=5
 #     kv add-node kv-3; kv add-node kv-4
@@ -162,15 +168,21 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: KV_FOUNDING
+              valueFrom:
+                configMapKeyRef:
+                  name: kv-founding
+                  key: enabled
+                  optional: true
             # Raise these together: the heap is 8 times the quota, the memory limit is the heap plus 512 MiB, and the
             # volume is at least 16 times the quota.
             - name: KV_JAVA_OPTIONS
               value: -Xmx1g
-          # The pods in --peers bootstrap the Raft group. Every other pod joins it.
+          # The pods in --peers found the Raft group, once. Every other start joins it.
           command:
             - sh
             - -c
-            - case "$GYRE_NODE" in kv-0|kv-1|kv-2) exec kv "$@" ;; *) exec kv "$@" --join ;; esac
+            - case "$GYRE_NODE,$KV_FOUNDING" in kv-[012],true) state=new ;; *) state=existing ;; esac; exec kv "$@" --cluster-state $state
             - kv
           args:
             - start
@@ -195,6 +207,7 @@ spec:
               port: probes
             periodSeconds: 2
             failureThreshold: 150
+          # This fails when the node's thread or disk has been stuck for two minutes.
           livenessProbe:
             httpGet:
               path: /health/live

@@ -61,6 +61,22 @@ class FailingJobTest {
     }
 
     @Test
+    void jobFailsWhenTheThreadOfAWorkerEnds(@TempDir Path folder) {
+        var settings = LocalJob.Settings.workers(1).durableIn(folder).snapshotEvery(Duration.ofMillis(1));
+
+        // An interrupt closes the file of the control log at its next write, which stops the worker's node.
+        assertThatThrownBy(run(
+                        settings,
+                        flow -> flow.source("in", Sources.range(0, Long.MAX_VALUE))
+                                .sink(
+                                        "out",
+                                        Sinks.forEach(
+                                                number -> Thread.currentThread().interrupt()))))
+                .isInstanceOf(JobException.class)
+                .hasMessageContaining("\"n0\" is a worker that has stopped");
+    }
+
+    @Test
     void missingKeyNamesItsOperatorAndTheRecord() {
         fails(
                 flow -> flow.source("in", Sources.of("ann", "", "bob"))

@@ -2,6 +2,7 @@ package dev.gyre.core.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -28,6 +29,18 @@ class NodeConfigTest {
 
     private static NodeConfig read(String line) {
         return NodeConfig.read(words(line), Map.of());
+    }
+
+    @Test
+    void raftFindsItsVariablesAmongTheArgumentsUnlessAFlagOverridesThem() {
+        var environment = Map.of("GYRE_CLUSTER_STATE", "existing", "GYRE_RAFT_ELECTION_TIMEOUT", "2s");
+
+        var config = NodeConfig.read(words("--node n0 --listen localhost:1 --cluster-state new"), environment);
+
+        assertThat(config.serviceArguments())
+                .containsExactly("--cluster-state", "new", "--raft-election-timeout", "2s");
+        assertThatThrownBy(() -> NodeConfig.read(words("--listen localhost:1"), Map.of("GYRE_CLUSTER_STATE", "old")))
+                .hasMessage("GYRE_CLUSTER_STATE takes new|existing, not \"old\"");
     }
 
     private Path file(String text) throws IOException {

@@ -98,16 +98,25 @@ class DeployTest {
 
     @ParameterizedTest
     @DisabledOnOs(OS.WINDOWS)
-    @CsvSource({"kv-0,start", "kv-2,start", "kv-3,start --join", "kv-10,start --join"})
-    void podsBeyondTheFoundersJoin(String pod, String expected, @TempDir Path bin) throws Exception {
+    @CsvSource({"kv-0,true,new", "kv-2,true,new", "kv-3,true,existing", "kv-10,true,existing", "kv-0,'',existing"})
+    void onlyTheFoundersFoundAndOnlyWhileTheyAreToldTo(
+            String pod, String isFounding, String expected, @TempDir Path bin) throws Exception {
         assertThat(Files.writeString(bin.resolve("kv"), "#!/bin/sh\necho \"$@\"\n")
                         .toFile()
                         .setExecutable(true))
                 .isTrue();
         var command = new ProcessBuilder("sh", "-c", find(MANIFEST, "- -c\n +- (.*)\n +- kv\n"), "kv", "start");
-        command.environment().putAll(Map.of("GYRE_NODE", pod, "PATH", bin + ":" + System.getenv("PATH")));
+        command.environment()
+                .putAll(Map.of("GYRE_NODE", pod, "KV_FOUNDING", isFounding, "PATH", bin + ":" + System.getenv("PATH")));
         assertThat(new String(command.start().getInputStream().readAllBytes(), UTF_8))
-                .isEqualTo(expected + "\n");
-        assertThat(find(MANIFEST, "--peers=(.*)").contains(pod + "=")).isEqualTo(!expected.contains("--join"));
+                .isEqualTo("start --cluster-state " + expected + "\n");
+        assertThat(expected.equals("existing") || find(MANIFEST, "--peers=(.*)").contains(pod + "="))
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kv.service", "Containerfile"})
+    void nodeFoundsNothingByDefault(String file) throws IOException {
+        assertThat(read(file)).contains("GYRE_CLUSTER_STATE=existing");
     }
 }

@@ -170,7 +170,8 @@ async function refresh() {
     const group = status.isReplicated ? await request("/", { type: "raft_replicas" }) : null;
     element("login").hidden = true;
     const notReady = status.notReady.map((reason) => `not ready: ${reason}`);
-    element("warnings").replaceChildren(...items([...notReady, ...status.warnings]));
+    const problems = status.problems.filter((problem) => !status.notReady.includes(problem));
+    element("warnings").replaceChildren(...items([...notReady, ...problems, ...status.warnings]));
     document.title = `${status.node} – Gyre`;
     element("node").textContent = status.node;
     showTable(status, group);

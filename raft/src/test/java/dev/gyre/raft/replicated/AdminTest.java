@@ -27,6 +27,7 @@ import dev.gyre.testsupport.Seeds;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -411,6 +412,32 @@ class AdminTest {
                 return after(operator.run, Duration.ofMillis(1));
             });
             operator.ask("n0", () -> new Admin.AddMember("n2", Optional.empty()), Outcome::orThrow);
+        });
+    }
+
+    @Test
+    void thirdBackupWaitsInsteadOfAbortingTheFirst() {
+        var large = Simulation.<Msg, RaftEvent<Command<Msg>>>of(
+                        Msg.class,
+                        node -> new ReplicatedNode<>(
+                                node,
+                                Msg.class,
+                                Store.class,
+                                new Store(new TreeMap<>(Map.of("a", "x".repeat(1 << 20))))))
+                .faults(Set.of())
+                .earlySnapshots(false)
+                .compareReplicas(false)
+                .chaos(Duration.ofMinutes(1));
+        run(large, operator -> {
+            var ids = new ArrayList<Long>();
+            Consumer<Outcome<Admin>> record = reply -> ids.add(((Admin.BackupOk) reply.orThrow()).backup());
+            operator.ask("n0", () -> new Admin.Backup(0, 0), record);
+            operator.ask("n0", () -> new Admin.Backup(0, 0), record);
+            operator.ask("n0", () -> new Admin.Backup(0, 0), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "2 backups"));
+            operator.ask("n0", () -> new Admin.Backup(ids.getFirst(), 1 << 20), Outcome::orThrow);
+            operator.ask("n0", () -> new Admin.Backup(0, 0), record);
+            operator.pause(Duration.ofSeconds(6)); // both clients have given up
+            operator.ask("n0", () -> new Admin.Backup(0, 0), record);
         });
     }
 

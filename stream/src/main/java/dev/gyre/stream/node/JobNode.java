@@ -48,6 +48,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -451,11 +452,12 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                         .toList(),
                 Optional.empty(),
                 state.lastCommitted().map(CommittedSnapshot::snapshot),
-                List.of(notice));
+                Stream.concat(Stream.of(notice), health.problems().stream()).toList());
     }
 
     private List<String> notices() {
         var notices = new ArrayList<>(jobLog.exclusions());
+        notices.addAll(health.problems());
         health.shortage().ifPresent(notices::add);
         initialSavepoint.notice().ifPresent(notices::add);
         stores.notice().ifPresent(notices::add);

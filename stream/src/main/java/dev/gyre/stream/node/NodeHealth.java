@@ -1,9 +1,13 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.health.Finding;
+import dev.gyre.core.health.Health;
+import dev.gyre.core.health.Severity;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.ProgramVerdict;
+import java.util.List;
 import java.util.Optional;
 
 /** The readiness of one node of a cluster, and the notices about what the job lacks. */
@@ -82,6 +86,13 @@ final class NodeHealth {
                 : Optional.of(
                         "node " + node.nodeId() + " knows no leader: it cannot reach a majority of the voters, or has"
                                 + " been removed. Without such a majority the job commits nothing; start the nodes that are down");
+    }
+
+    /** Returns the problems of this node that need an operator, such as a stalled disk or an expiring certificate. */
+    List<String> problems() {
+        return Health.of(node).findings(Severity.WARNING).stream()
+                .map(Finding::text)
+                .toList();
     }
 
     /** Returns a notice if there are too few nodes for the desired number of workers. */
