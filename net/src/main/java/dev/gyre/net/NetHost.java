@@ -8,6 +8,7 @@ import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.host.NetworkHost;
 import dev.gyre.core.host.NodeConfig;
 import dev.gyre.core.host.StdioHost;
+import dev.gyre.core.loop.InvalidSetting;
 import dev.gyre.net.host.SettingsParser;
 import dev.gyre.net.host.ShutdownSignals;
 import dev.gyre.net.training.TrainingRequests;
@@ -67,6 +68,10 @@ public final class NetHost implements NetworkHost {
             System.err.println("error: " + e.getMessage());
             return EXIT_MISUSE;
         } catch (IllegalStateException e) {
+            if (e.getCause() instanceof InvalidSetting setting) {
+                System.err.println("error: " + setting.getMessage());
+                return EXIT_MISUSE;
+            }
             log.error("the node cannot start: {}", e.getMessage());
             return exitCode(e.getCause());
         }

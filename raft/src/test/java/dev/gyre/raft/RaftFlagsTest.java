@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
+import dev.gyre.raft.core.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,6 +39,24 @@ class RaftFlagsTest {
 
         assertThat(term("n0")).isZero();
         assertThat(probes.at("n0").raft().problems()).singleElement().asString().contains("--cluster-state new");
+    }
+
+    @Test
+    void nodesThatHaveWaitedInVainCanBeStartedAgainAsFounders() {
+        var options = new ArrayList<>(List.of(RaftOptions.of(HostValue.BINARY).members(Membership.NONE)));
+        var latest = new TreeMap<String, Probe.All>();
+        Simulation.<HostMessage, Runnable>of(HostMessage.class, node -> {
+                    latest.put(node.nodeId(), new Probe.All(List.copyOf(options)));
+                    return latest.get(node.nodeId()).start(node);
+                })
+                .faults(FaultPlan.NONE)
+                .run(1, run -> run.after(Duration.ofSeconds(2), () -> {
+                    options.set(0, RaftOptions.of(HostValue.BINARY));
+                    run.nodeIds().forEach(node -> run.inject(new Fault.Crash(node)));
+                    run.nodeIds().forEach(node -> run.inject(new Fault.Restart(node)));
+                }));
+
+        assertThat(latest.get("n0").at("n0").raft().status().core().leadership().leader()).isPresent();
     }
 
     @Test

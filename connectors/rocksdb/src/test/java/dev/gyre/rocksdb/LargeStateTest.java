@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,6 +67,7 @@ class LargeStateTest {
         allow(0); // so that the source stays where the snapshot has it
         startNodes();
         await("the state is restored", status -> status.records() >= beforeKill && isRunningOn(1, status));
+        awaitReady(1); // its registration would abort a rescale that had begun
         allow(1.8);
         assertThat(call(0, new JobControl.Rescale(2), STEP_TIMEOUT)).isPresent();
         await("half of the state has moved", status -> isRunningOn(2, status));
@@ -87,6 +89,15 @@ class LargeStateTest {
         long limit = (long) (visits * KEYS);
         LargeStateJob.write(folder.resolve(LargeStateJob.LIMIT), limit);
         return limit;
+    }
+
+    private void awaitReady(int node) {
+        Awaitility.await("n" + node + " is ready").atMost(STEP_TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
+            var probes = Files.readString(log(node)).replaceFirst("(?s).*answers probes at (\\S+).*", "$1");
+            try (var body = URI.create("http://" + probes + "/health/ready").toURL().openStream()) {
+                return body.read() >= 0;
+            }
+        });
     }
 
     private static long snapshotOf(JobStatusOk status) {
@@ -116,6 +127,7 @@ class LargeStateTest {
                     Long.toString(KEYS),
                     "--node=n" + node,
                     "--listen=" + addresses.get(node),
+                    "--probes=127.0.0.1:0",
                     "--peers=n0=" + addresses.get(0) + ",n1=" + addresses.get(1),
                     "--data-dir=" + folder.resolve("data"));
             builder.environment().put("GYRE_STATE", "rocksdb:" + folder.resolve("state"));

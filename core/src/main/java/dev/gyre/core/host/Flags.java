@@ -107,7 +107,7 @@ public final class Flags {
                 throw new IllegalArgumentException("argument " + (i + 1)
                         + " is not valid text in the locale's encoding, "
                         + System.getProperty("native.encoding") + ", so it has not arrived unchanged. Set a locale that"
-                        + " matches it, such as LC_ALL=C.UTF-8");
+                        + " matches it and is installed (see \"locale -a\"), such as LC_ALL=C.UTF-8");
             }
         }
     }
@@ -218,7 +218,8 @@ public final class Flags {
         if (isShared && !argument.fits(flag)) {
             throw new IllegalArgumentException(
                     flag.flag() + " takes " + flag.value().label()
-                            + (flag.value() == HostFlag.Value.COUNT ? ", a positive number" : "") + ", not \""
+                            + (flag.value() == HostFlag.Value.COUNT ? ", a positive number" : "")
+                    + (flag.value() == HostFlag.Value.DURATION ? " with a unit, such as 500ms or 10s" : "") + ", not \""
                             + argument.value().orElse("") + "\"");
         }
         return argument.wordsAs(flag);
@@ -310,13 +311,21 @@ public final class Flags {
      */
     public Duration duration(String name, Duration absent) {
         var text = value(name, "DURATION");
-        if (text.isEmpty()) {
-            return absent;
-        }
-        var time = Pattern.compile("(\\d{1,9})(ms|s|m|h|)").matcher(text.get());
+        return text.isEmpty() ? absent : parseDuration(name, text.get());
+    }
+
+    /**
+     * Parses a duration as {@link #duration} does.
+     *
+     * @param name the flag, for the error message
+     * @throws IllegalArgumentException if the text is not a duration
+     * @since 0.3.0
+     */
+    public static Duration parseDuration(String name, String text) {
+        var time = Pattern.compile("(\\d{1,9})(ms|s|m|h|)").matcher(text);
         if (!time.matches()) {
             throw new IllegalArgumentException(
-                    name + " must be a duration such as 500ms, 10s, 5m or 1h, not \"" + text.get() + "\"");
+                    name + " must be a duration such as 500ms, 10s, 5m or 1h, not \"" + text + "\"");
         }
         long amount = Long.parseLong(time.group(1));
         return switch (time.group(2)) {

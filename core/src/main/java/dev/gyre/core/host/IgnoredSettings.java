@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -97,7 +98,13 @@ final class IgnoredSettings {
         for (var name : new TreeSet<>(names)) {
             if (name.regionMatches(true, 0, "GYRE_", 0, 5)
                     && !(name.startsWith("GYRE_") && known.contains(name.substring(5)))) {
-                Spelling.nearest(name.substring(5), known)
+                var nearest = Spelling.nearest(name.substring(5), known);
+                // Ignoring this one could let the node found a second group.
+                if (nearest.equals(Optional.of(HostFlag.CLUSTER_STATE.name())) && !given.contains(HostFlag.CLUSTER_STATE)) {
+                    throw new IllegalArgumentException(
+                            "unknown variable " + name + "; did you mean " + HostFlag.CLUSTER_STATE.variable() + "?");
+                }
+                nearest
                         .ifPresent(meant ->
                                 warnings.add("the variable " + name + " is ignored; did you mean GYRE_" + meant + "?"));
                 HostFlag.of("--" + name.substring(5).toLowerCase(Locale.ROOT).replace('_', '-'))

@@ -43,6 +43,13 @@ class NodeConfigTest {
                 .hasMessage("GYRE_CLUSTER_STATE takes new|existing, not \"old\"");
     }
 
+    @Test
+    void misspeltVariableForTheClusterStateIsRefused() {
+        var config = NodeConfig.read(words("--listen localhost:1"), Map.of("GYRE_CLUSTERSTATE", "existing"));
+
+        assertThatThrownBy(config::check).hasMessageContaining("did you mean GYRE_CLUSTER_STATE?");
+    }
+
     private Path file(String text) throws IOException {
         return Files.writeString(folder.resolve("node.conf"), text);
     }

@@ -1,5 +1,6 @@
 package dev.gyre.examples.kv;
 
+import dev.gyre.core.RefusesUnknownFields;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.raft.replicated.Admin;
@@ -21,6 +22,7 @@ sealed interface Alias {
     }
 
     @Requires(Role.ADMIN)
+    @RefusesUnknownFields
     record AddNode(String node, Optional<String> address) implements Alias {
         @Override
         public Admin toAdmin() {

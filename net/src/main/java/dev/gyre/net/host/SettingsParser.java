@@ -1,5 +1,6 @@
 package dev.gyre.net.host;
 
+import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.NodeConfig;
 import dev.gyre.net.NetOptions;
 import dev.gyre.net.NetSettings;
@@ -50,7 +51,7 @@ public final class SettingsParser {
      */
     public NetOptions options() {
         var options = apply(NetOptions.DEFAULT, "--advertise", NetOptions::withAdvertise);
-        options = apply(options, "--stall-timeout", (it, time) -> it.withStallTimeout(parseSeconds(time)));
+        options = apply(options, "--stall-timeout", (it, time) -> it.withStallTimeout(Flags.parseDuration("the value", time)));
         options = apply(options, "--probes", NetOptions::withProbes);
         options = apply(options, "--auth-tokens", (it, file) -> it.withAuthTokens(Path.of(file)));
         options = apply(options, "--auth-clients", (it, file) -> it.withAuthClients(Path.of(file)));

@@ -4,6 +4,7 @@ import dev.gyre.core.json.StateCodec;
 import dev.gyre.core.json.UnrestorableStateException;
 import dev.gyre.raft.engine.State;
 import dev.gyre.raft.engine.StateSize;
+import dev.gyre.raft.engine.WholeInput;
 import dev.gyre.raft.replicated.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
@@ -59,7 +60,7 @@ public final class JsonState<M, S extends StateMachine<M>> implements State.InMe
 
     @Override
     public Replacement readSnapshot(InputStream in) throws IOException {
-        var json = in.readAllBytes();
+        var json = WholeInput.read(in);
         var decoded = codec.decode(json);
         long sizeBytes = StateSize.of(json);
         return new Replacement() {

@@ -229,7 +229,7 @@ final class IdentityCheck {
                 + ". So " + self
                 + " refuses requests. Probably some nodes were started on empty folders and founded a new"
                 + " group. Stop the nodes whose data is wrong, and start them on empty folders with --cluster-state"
-                + " existing. If " + self + " has the right data and still refuses requests, restart it";
+                + " existing. If those are a majority, first run raft-recover on a folder with the right data";
         log.error("{} {}: {}", self, options.group(), problem);
     }
 }

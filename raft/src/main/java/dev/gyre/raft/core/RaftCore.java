@@ -296,13 +296,31 @@ public final class RaftCore<E> {
     }
 
     /**
-     * Returns the leader's membership change, as long as that can be aborted. The log does not show its target, so the
+     * Returns the target of a leader's membership change, as long as that can be aborted. The log does not show it, so the
      * host has to store it for {@link #resumeChange}.
      *
      * @since 0.3.0
      */
-    public Optional<PendingChange> pendingChange() {
-        return node.role() instanceof Leader<E> leader ? leader.change().pending() : Optional.empty();
+    public Optional<Membership> changeTarget() {
+        return node.role() instanceof Leader<E> leader ? leader.change().target() : Optional.empty();
+    }
+
+    /**
+     * Returns the membership to which the change of {@link #changeTarget} would be rolled back.
+     *
+     * @since 0.3.0
+     */
+    public Membership membersBeforeChange() {
+        return node.role() instanceof Leader<E> leader ? leader.change().before() : Membership.NONE;
+    }
+
+    /**
+     * Returns the time that the new voters of {@link #changeTarget} had left to catch up at the last step.
+     *
+     * @since 0.3.0
+     */
+    public long changeRemainingNanos() {
+        return node.role() instanceof Leader<E> leader ? leader.change().remainingNanos() : 0;
     }
 
     /**
@@ -311,15 +329,15 @@ public final class RaftCore<E> {
      *
      * @since 0.3.0
      */
-    public void resumeChange(PendingChange change, long nowNanos) {
+    public void resumeChange(Membership target, Membership before, long remainingNanos, long nowNanos) {
         if (node.role() instanceof Leader<E> leader) {
             node.begin(nowNanos);
-            leader.change().resume(change);
+            leader.change().resume(target, before, remainingNanos);
         }
     }
 
     /**
-     * Makes a leader roll back its {@linkplain #pendingChange pending change} in its next step.
+     * Makes a leader roll back its {@linkplain #changeTarget change} in its next step.
      *
      * @since 0.3.0
      */

@@ -44,6 +44,7 @@ final class Backups {
 
     private final NodeContext<?, Runnable> node;
     private final Optional<Path> folder;
+    private final Optional<Path> scratch;
     private final Supplier<Promise<Images.Encoded>> state;
     private final Consumer<Images.Encoded> release;
     private final SequencedMap<Long, Open> open = new LinkedHashMap<>();
@@ -58,11 +59,13 @@ final class Backups {
     Backups(
             NodeContext<?, Runnable> node,
             Optional<Path> folder,
+            Optional<Path> scratch,
             Supplier<Promise<Images.Encoded>> state,
             Consumer<Images.Encoded> release)
             throws IOException {
         this.node = node;
         this.folder = folder;
+        this.scratch = scratch;
         this.state = state;
         this.release = release;
         Folders.deleteAll(folder, FILE_PREFIX, "");
@@ -135,7 +138,7 @@ final class Backups {
     }
 
     private Taken write(long id, State.Image image) throws IOException {
-        var spool = Spool.create(folder, FILE_PREFIX + id);
+        var spool = folder.isPresent() ? Spool.create(folder, FILE_PREFIX + id) : Spool.temporary(scratch);
         try (var out = spool.append()) {
             image.write(out);
         } catch (IOException | RuntimeException e) {

@@ -13,6 +13,7 @@ import dev.gyre.raft.admin.StateAdmin;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.group.GroupInternals;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -86,10 +87,11 @@ public final class Engine implements StateAdmin {
         this.quota = quota;
         node = admin.node();
         internals = raft.internals();
-        holder = new StateHolder(state, quota);
+        var scratch = internals.options().durability().isDurable() ? node.storage().folder() : Optional.<Path>empty();
+        holder = new StateHolder(state, quota, scratch);
         executor =
                 new StateExecutor(node, raft::holdDelivery, state instanceof State.OnDisk, group, internals.health());
-        images = new Images(node, executor, quota);
+        images = new Images(node, state, executor, quota);
         persistence = new Persistence(
                 node,
                 raft,
@@ -104,6 +106,7 @@ public final class Engine implements StateAdmin {
         backups = new Backups(
                 node,
                 holder.folder(),
+                scratch,
                 () -> Promises.andThen(raft.read(), index -> node.guarded(persistence.backup())),
                 images::release);
         restores = new Restores(

@@ -24,6 +24,7 @@ final class Images {
     private static final int MAX_WAITING = 8;
 
     private final NodeContext<?, Runnable> node;
+    private final State state;
     private final StateExecutor executor;
     private final StateQuota quota;
     private final ArrayDeque<Request> requests = new ArrayDeque<>();
@@ -31,7 +32,8 @@ final class Images {
     /** Why the last attempt to encode the state has failed. */
     private Optional<String> problem = Optional.empty();
 
-    Images(NodeContext<?, Runnable> node, StateExecutor executor, StateQuota quota) {
+    Images(NodeContext<?, Runnable> node, State state, StateExecutor executor, StateQuota quota) {
+        this.state = state;
         this.node = node;
         this.executor = executor;
         this.quota = quota;
@@ -68,8 +70,18 @@ final class Images {
         });
     }
 
+    /** Runs work that makes a copy of a state on the heap, after any other such work. There is room for only one. */
+    static <T> T exclusively(State state, Callable<T> work) throws Exception {
+        if (state instanceof State.OnDisk) {
+            return work.call();
+        }
+        synchronized (state) {
+            return work.call();
+        }
+    }
+
     private void encode(StateHolder.Captured captured) {
-        var encoding = captured.capture().encoding();
+        Callable<State.Image> encoding = () -> exclusively(state, captured.capture().encoding());
         if (captured.capture().isCopy()) {
             Background.run(node, encoding, image -> encoded(captured, image));
         } else {

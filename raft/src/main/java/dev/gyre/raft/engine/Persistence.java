@@ -67,7 +67,7 @@ final class Persistence {
         switch (holder.state()) {
             case State.InMemory state ->
                 raft.restoreWithIndexBy(
-                        in -> StateHolder.read(state, in), (contents, index) -> install(contents, index, onRestore));
+                        in -> holder.read(state, in), (contents, index) -> install(contents, index, onRestore));
             case State.OnDisk state -> {
                 raft.restoreWithIndexBy(in -> restore(state, in), (done, index) -> {
                     deliveredIndex = index;

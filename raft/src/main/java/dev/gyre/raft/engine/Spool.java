@@ -23,7 +23,7 @@ import java.util.Optional;
  * Bytes that are written once from beginning to end: a backup, or the upload of one. What has been appended may be read
  * on any thread. A state on disk can be larger than the heap, so its spools are files.
  */
-sealed interface Spool {
+sealed interface Spool permits Spool.InMemory, Spool.InFile, UnnamedSpool {
     /** Creates an empty spool, which is a file if there is a folder. */
     static Spool create(Optional<Path> folder, String name) throws IOException {
         if (folder.isEmpty()) {
@@ -43,6 +43,11 @@ sealed interface Spool {
     long size() throws IOException;
 
     void delete() throws IOException;
+
+    /** Returns a spool that need not outlive the process. It is kept in the given folder, if there is one. */
+    static Spool temporary(Optional<Path> folder) throws IOException {
+        return folder.isEmpty() ? new InMemory() : new UnnamedSpool(folder.get());
+    }
 
     /** A list of chunks, so that it neither needs its size in advance nor is copied as it grows. */
     final class InMemory implements Spool {

@@ -31,6 +31,7 @@ final class StateHolder {
     private final State state;
     private final StateQuota quota;
     private final Optional<Path> folder;
+    private final Optional<Path> scratch;
 
     /** The index up to which the state includes the log, counting Raft's own entries. */
     private long logIndex;
@@ -47,7 +48,9 @@ final class StateHolder {
     /** Whether the state has been reset, and the entries that arrive are not yet the repeated ones. */
     private boolean isRewinding;
 
-    StateHolder(State state, StateQuota quota) {
+    /** @param scratch the folder for temporary files, without which they are kept on the heap */
+    StateHolder(State state, StateQuota quota, Optional<Path> scratch) {
+        this.scratch = scratch;
         this.state = state;
         this.quota = quota;
         folder = state instanceof State.OnDisk disk ? disk.folder() : Optional.empty();
@@ -113,8 +116,8 @@ final class StateHolder {
         var current = upload;
         if (control instanceof Control.Begin(long size, var sha256)) {
             current =
-                    current != null && current.isOf(size, sha256) ? current : Upload.begin(index, size, sha256, folder);
-            upload = current;
+                    current != null && current.isOf(size, sha256) ? current : Upload.begin(index, size, sha256, folder, scratch);
+            replaceUpload(current);
         } else if (current == null || current.id() != control.restore()) {
             return Outcome.of(notInProgress(control.restore()));
         }
@@ -122,7 +125,7 @@ final class StateHolder {
             case Control.Begin begun -> {}
             case Control.Part part -> current.append(part.offset(), part.bytes());
             case Control.Commit commit -> restore(current, index);
-            case Control.Abandon idle -> upload = current.received() == idle.received() ? null : current;
+            case Control.Abandon idle -> replaceUpload(current.received() == idle.received() ? null : current);
         }
         return new Outcome.Ok<>(new Control.Result(current.id(), current.received(), index));
     }
@@ -137,9 +140,17 @@ final class StateHolder {
     /** If the backup cannot be read here although it was verified elsewhere, this throws and so stops the node. */
     private void restore(Upload complete, long index) throws Exception {
         install(complete.verify(state));
-        upload = null;
+        replaceUpload(null);
         lastRestore = Optional.of(new Control.Result(complete.id(), complete.size(), index));
         commit(index);
+    }
+
+    private void replaceUpload(@Nullable Upload next) throws IOException {
+        var former = upload;
+        upload = next;
+        if (former != null && !former.equals(next)) {
+            former.discard();
+        }
     }
 
     private void install(State.Replacement replacement) throws Exception {
@@ -216,8 +227,35 @@ final class StateHolder {
         var prefix = current.image();
         var both = new State.Capture(
                 capture.isCopy(),
-                () -> new Concatenation(prefix, capture.encoding().call()));
+                () -> new Concatenation(prefix, offHeap(capture.encoding().call())));
         return new Captured(logIndex, both, quota.mark());
+    }
+
+    /** Moves the image of a state in memory to a file, because the restore in progress needs the heap. */
+    private State.Image offHeap(State.Image image) throws IOException {
+        if (state instanceof State.OnDisk || scratch.isEmpty()) {
+            return image;
+        }
+        var spool = Spool.temporary(scratch);
+        try (image;
+                var out = spool.append()) {
+            image.write(out);
+            return new Spooled(spool, image.sizeBytes());
+        }
+    }
+
+    private record Spooled(Spool spool, OptionalLong sizeBytes) implements State.Image {
+        @Override
+        public void write(OutputStream out) throws IOException {
+            try (var in = spool.read(0)) {
+                in.transferTo(out);
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            spool.delete();
+        }
     }
 
     private record Concatenation(State.Image upload, State.Image state) implements State.Image {
@@ -241,22 +279,22 @@ final class StateHolder {
     }
 
     /** Reads a snapshot of a state in memory. Any thread may call this. */
-    static Contents read(State.InMemory state, InputStream snapshot) throws IOException {
+    Contents read(State.InMemory state, InputStream snapshot) throws IOException {
         var in = new BufferedInputStream(snapshot);
-        return new Contents(Upload.in(in, Optional.empty()), state.readSnapshot(in));
+        return new Contents(Upload.in(in, Optional.empty(), scratch), state.readSnapshot(in));
     }
 
     /** Replaces a state in memory with a snapshot. */
     void restore(Contents snapshot, long index) throws Exception {
         install(snapshot.state());
-        upload = snapshot.upload().orElse(null);
+        replaceUpload(snapshot.upload().orElse(null));
         logIndex = index;
     }
 
     /** Replaces a state on disk with a snapshot, and commits it. */
     void restore(State.OnDisk disk, InputStream snapshot) throws IOException {
         var in = new BufferedInputStream(snapshot);
-        upload = Upload.in(in, folder).orElse(null);
+        upload = Upload.in(in, folder, scratch).orElse(null);
         logIndex = disk.restore(in);
         committedIndex = 0;
         boolean wasRewinding = isRewinding;

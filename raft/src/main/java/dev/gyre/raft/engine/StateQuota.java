@@ -193,7 +193,7 @@ public final class StateQuota {
 
     private String explanation() {
         return "the state takes " + sizeBytes + " bytes, which exceeds the quota of " + limitBytes
-                + " bytes, so requests that add to it are refused. Delete data with requests that growthOf allows, or restart the nodes with a larger "
+                + " bytes, so requests that add to it are refused. Delete data, or restart the nodes with a larger "
                 + ReplicaFlags.STATE_QUOTA + " and heap";
     }
 

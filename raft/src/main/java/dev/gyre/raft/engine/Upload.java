@@ -7,6 +7,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,6 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A backup that is being uploaded through the log. It is replicated state itself, so a snapshot that is taken during an
@@ -38,8 +38,8 @@ final class Upload {
     private final Spool spool;
     private volatile long received;
 
-    /** The result of {@link #verify}, which saves reading the backup again when it is restored. */
-    private volatile State.@Nullable Replacement verified;
+    /** The result of {@link #verify}, which saves reading the backup again when it is restored, unless the heap is needed. */
+    private volatile SoftReference<State.Replacement> verified = new SoftReference<>(null);
 
     private Upload(long id, long size, String sha256, Spool spool) {
         this.id = id;
@@ -48,8 +48,23 @@ final class Upload {
         this.spool = spool;
     }
 
-    static Upload begin(long id, long size, String sha256, Optional<Path> folder) throws IOException {
-        return new Upload(id, size, sha256, Spool.create(folder, FILE_PREFIX + id));
+    static Upload begin(long id, long size, String sha256, Optional<Path> folder, Optional<Path> scratch) throws IOException {
+        return new Upload(id, size, sha256, spool(folder, scratch, FILE_PREFIX + id));
+    }
+
+    /**
+     * @param folder the folder of a state on disk
+     * @param scratch the folder for temporary files
+     */
+    private static Spool spool(Optional<Path> folder, Optional<Path> scratch, String name) throws IOException {
+        return folder.isPresent() ? Spool.create(folder, name) : Spool.temporary(scratch);
+    }
+
+    /** Frees a temporary file, because this upload has ended. A named file is deleted after the next commit. */
+    void discard() throws IOException {
+        if (spool instanceof UnnamedSpool) {
+            spool.delete();
+        }
     }
 
     long id() {
@@ -84,7 +99,7 @@ final class Upload {
      * @throws IllegalArgumentException if the bytes are damaged, or are not a backup of that state
      */
     State.Replacement verify(State state) throws Exception {
-        var result = verified;
+        var result = verified.get();
         if (result == null) {
             var digest = MessageDigest.getInstance("SHA-256");
             try (var in = spool.read(0)) {
@@ -93,8 +108,8 @@ final class Upload {
             if (!HexFormat.of().formatHex(digest.digest()).equals(sha256)) {
                 throw new IllegalArgumentException("the uploaded bytes do not have the announced SHA-256 digest");
             }
-            result = state.readBackup(() -> spool.read(0));
-            verified = result;
+            result = Images.exclusively(state, () -> state.readBackup(() -> spool.read(0)));
+            verified = new SoftReference<>(result);
         }
         return result;
     }
@@ -150,15 +165,15 @@ final class Upload {
 
     /** Returns the upload of an {@link #attachment}. */
     static Optional<Upload> attached(byte[] attachment, Optional<Path> folder) throws IOException {
-        return read(new ByteArrayInputStream(attachment), folder, folder.isPresent());
+        return read(new ByteArrayInputStream(attachment), folder, Optional.empty(), folder.isPresent());
     }
 
     /** Reads the upload at the start of a snapshot, if there is one. The stream must support marks. */
-    static Optional<Upload> in(InputStream snapshot, Optional<Path> folder) throws IOException {
-        return read(snapshot, folder, false);
+    static Optional<Upload> in(InputStream snapshot, Optional<Path> folder, Optional<Path> scratch) throws IOException {
+        return read(snapshot, folder, scratch, false);
     }
 
-    private static Optional<Upload> read(InputStream stream, Optional<Path> folder, boolean isInFile)
+    private static Optional<Upload> read(InputStream stream, Optional<Path> folder, Optional<Path> scratch, boolean isInFile)
             throws IOException {
         stream.mark(MAGIC.length);
         var magic = stream.readNBytes(MAGIC.length);
@@ -180,7 +195,7 @@ final class Upload {
         } else {
             // The last commit may refer to a file of this upload, so its name is taken over only when this one is
             // whole.
-            spool = Spool.create(folder, FILE_PREFIX + "incoming");
+            spool = spool(folder, scratch, FILE_PREFIX + "incoming");
             try (var out = spool.append()) {
                 copy(in, received, out);
             }

@@ -19,6 +19,7 @@ import dev.gyre.raft.bootstrap.DeferredMessages;
 import dev.gyre.raft.bootstrap.JoiningReplica;
 import dev.gyre.raft.bootstrap.MessageFilter;
 import dev.gyre.raft.bootstrap.ParticipationGuard;
+import dev.gyre.raft.bootstrap.PendingChange;
 import dev.gyre.raft.core.Answer;
 import dev.gyre.raft.core.Input;
 import dev.gyre.raft.core.Membership;
@@ -26,7 +27,6 @@ import dev.gyre.raft.core.MembershipState;
 import dev.gyre.raft.core.Message;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.core.Output;
-import dev.gyre.raft.core.PendingChange;
 import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RaftCore;
@@ -369,10 +369,23 @@ public final class Group<E> implements JoiningReplica<E> {
 
     private List<String> ownProblems() {
         var problems = new ArrayList<>(running == null ? List.<String>of() : running.filter.problems());
+        if (running != null) {
+            PendingChange.of(running.core).ifPresent(change -> problems.addAll(silentNewcomers(change)));
+        }
         for (var damage : logWriter.damages()) {
             problems.add(damage + ". The next snapshot replaces the damaged data; check the disk");
         }
         return problems;
+    }
+
+    private List<String> silentNewcomers(PendingChange change) {
+        var live = liveMembers();
+        return change.newcomers().stream()
+                .filter(newcomer -> !live.contains(newcomer))
+                .map(newcomer -> newcomer + " is being added, but does not answer"
+                        + shared.node().peers().addressOf(newcomer).map(at -> " at " + at).orElse("")
+                        + ". Check that it runs there with this id, or cancel the change by removing it")
+                .toList();
     }
 
     /** Returns whether a value exceeds the size limit for entries. */
@@ -517,7 +530,7 @@ public final class Group<E> implements JoiningReplica<E> {
     /** Returns the change whose new voters are catching up, if this node is the leader. It can still be cancelled. */
     Optional<PendingChange> pendingChange() {
         resumeInheritedChange();
-        return running().core.pendingChange();
+        return PendingChange.of(running().core);
     }
 
     /** Cancels the {@link #pendingChange}, and returns the promise of that change. */
@@ -534,7 +547,7 @@ public final class Group<E> implements JoiningReplica<E> {
         if (parts != null && !isStopped && leadership.role() == RoleName.LEADER && !parts.core.isChangingMembers()) {
             parts.filter.inheritedChange().ifPresent(change -> {
                 log.info("{}: resuming the membership change to {}", label, change.target());
-                parts.core.resumeChange(change, loop.nowNanos());
+                parts.core.resumeChange(change.target(), change.before(), change.remainingNanos(), loop.nowNanos());
                 var unused = adminOperations.trackChange(change.target(), Optional.of(new Answer.Started()));
                 quiescence.wake();
                 step(new Input.Tick<>());

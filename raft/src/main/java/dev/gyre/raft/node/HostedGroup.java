@@ -4,10 +4,14 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.bootstrap.JoinProtocol;
+import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.Membership;
+import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.group.Group;
 import dev.gyre.raft.shared.ClusterState;
 import dev.gyre.raft.shared.SharedResources;
+import dev.gyre.raft.storage.GroupIdentity;
+import dev.gyre.raft.storage.LogStorage;
 import dev.gyre.raft.wire.RaftWire;
 import java.time.Duration;
 import java.util.List;
@@ -63,10 +67,33 @@ final class HostedGroup<E> {
         if (join != null) {
             join.start(log.exists(), log::discard);
         } else {
-            var storage = log.open(members);
-            storage.recovered()
-                    .whenDone(state -> resources.loop().runVital(() -> group.start(storage, state.orThrow())));
+            open();
         }
+    }
+
+    private void open() {
+        var storage = log.open(members);
+        storage.recovered().whenDone(outcome -> resources.loop().runVital(() -> {
+            var state = outcome.orThrow();
+            if (!members.all().isEmpty() && hasOnlyWaited(storage, state)) {
+                storage.close().whenDone(closed -> resources.loop().runVital(() -> {
+                    log.discard();
+                    open();
+                }));
+            } else {
+                group.start(storage, state);
+            }
+        }));
+    }
+
+    /** Returns whether a log was created by a node that waited in vain to be added, and so can never found the group. */
+    private static boolean hasOnlyWaited(LogStorage<?> storage, PersistedState<?> state) {
+        return state.snapshot().membership().all().isEmpty()
+                && state.snapshot().last().index() == 0
+                && state.entries().isEmpty()
+                && state.hardState().equals(HardState.INITIAL)
+                && storage.identity().equals(GroupIdentity.NONE)
+                && storage.damages().isEmpty();
     }
 
     /** Handles a message. Returns false if it is refused because its sender is not a member. */

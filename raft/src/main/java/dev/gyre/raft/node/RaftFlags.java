@@ -1,5 +1,7 @@
 package dev.gyre.raft.node;
 
+import dev.gyre.core.host.Flags;
+import dev.gyre.core.loop.InvalidSetting;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
@@ -18,7 +20,7 @@ final class RaftFlags {
     private static final String REQUEST_TIMEOUT = "--raft-request-timeout";
     private static final String CATCH_UP_TIMEOUT = "--raft-catch-up-timeout";
 
-    private static final Pattern DURATION = Pattern.compile("([1-9]\\d{0,5})(ms|s|m)");
+    private static final Pattern DURATION = Pattern.compile("[1-9]\\d{0,5}(ms|s|m)");
 
     private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
 
@@ -44,7 +46,7 @@ final class RaftFlags {
     /**
      * Finds the flags among the arguments of a node, and ignores all others.
      *
-     * @throws IllegalArgumentException if a value is malformed
+     * @throws InvalidSetting if a value is malformed
      */
     static RaftFlags in(List<String> arguments) {
         return new RaftFlags(arguments);
@@ -64,29 +66,23 @@ final class RaftFlags {
 
     private ClusterState parseState(String text) {
         if (text.equals("new") && (arguments.contains("--join") || arguments.contains("--join=true"))) {
-            throw new IllegalArgumentException(CLUSTER_STATE + " new contradicts --join: remove one of them");
+            throw new InvalidSetting(CLUSTER_STATE + " new contradicts --join: remove one of them");
         }
         return switch (text) {
             case "new" -> ClusterState.NEW;
             case "existing" -> ClusterState.EXISTING;
             default ->
-                throw new IllegalArgumentException(CLUSTER_STATE + " must be new or existing, not \"" + text + "\"");
+                throw new InvalidSetting(CLUSTER_STATE + " must be new or existing, not \"" + text + "\"");
         };
     }
 
     private Optional<Duration> duration(String flag) {
         return value(flag).map(text -> {
-            var parts = DURATION.matcher(text);
-            if (!parts.matches()) {
-                throw new IllegalArgumentException(flag
+            if (!DURATION.matcher(text).matches()) {
+                throw new InvalidSetting(flag
                         + " must be a positive duration with a unit, such as 500ms, 2s or 10m, not \"" + text + "\"");
             }
-            long amount = Long.parseLong(parts.group(1));
-            return switch (parts.group(2)) {
-                case "ms" -> Duration.ofMillis(amount);
-                case "s" -> Duration.ofSeconds(amount);
-                default -> Duration.ofMinutes(amount);
-            };
+            return Flags.parseDuration(flag, text);
         });
     }
 
@@ -98,7 +94,7 @@ final class RaftFlags {
      * Returns the options with the timeouts of the flags. Those that depend on the election timeout follow it, unless
      * they are given too.
      *
-     * @throws IllegalArgumentException if the timeouts do not fit together
+     * @throws InvalidSetting if the timeouts do not fit together
      */
     <E> RaftOptions<E> applyTo(RaftOptions<E> options) {
         var settings = options.settings();
@@ -124,7 +120,7 @@ final class RaftFlags {
                                 ? min / HEARTBEATS_PER_ELECTION_TIMEOUT
                                 : timing.heartbeatIntervalNanos());
         if (interval > min / 3) {
-            throw new IllegalArgumentException(HEARTBEAT + " must be at most a third of the election timeout of "
+            throw new InvalidSetting(HEARTBEAT + " must be at most a third of the election timeout of "
                     + TimeUnit.NANOSECONDS.toMillis(min) + " ms: lower it, or raise " + ELECTION_TIMEOUT);
         }
         return new Timing(

@@ -2,6 +2,7 @@ package dev.gyre.replica.state;
 
 import dev.gyre.raft.engine.State;
 import dev.gyre.raft.engine.StateSize;
+import dev.gyre.raft.engine.WholeInput;
 import dev.gyre.replica.Machine;
 import dev.gyre.replica.SnapshotCodec;
 import java.io.ByteArrayInputStream;
@@ -104,7 +105,7 @@ final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     }
 
     private Replacement decode(InputStream in, Consumer<S> installation) throws IOException {
-        var bytes = in.readAllBytes();
+        var bytes = WholeInput.read(in);
         var machine = codec.read(new ByteArrayInputStream(bytes));
         long sizeBytes = program.snapshotCodec().isEmpty() ? StateSize.of(bytes) : bytes.length;
         return new Decoded(sizeBytes, () -> installation.accept(machine));
