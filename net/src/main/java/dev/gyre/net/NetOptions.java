@@ -220,7 +220,8 @@ public final class NetOptions {
      */
     public NetOptions withStallTimeout(Duration timeout) {
         if (timeout.compareTo(Duration.ofSeconds(1)) < 0 || timeout.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException("the stall timeout must be from a second to a day, but was " + timeout.toMillis() + " ms");
+            throw new IllegalArgumentException(
+                    "the stall timeout must be from a second to a day, but was " + timeout.toMillis() + " ms");
         }
         return with(next -> next.stallTimeout = timeout);
     }

@@ -50,13 +50,16 @@ class RaftFlagsTest {
                     return latest.get(node.nodeId()).start(node);
                 })
                 .faults(FaultPlan.NONE)
-                .run(1, run -> run.after(Duration.ofSeconds(2), () -> {
-                    options.set(0, RaftOptions.of(HostValue.BINARY));
-                    run.nodeIds().forEach(node -> run.inject(new Fault.Crash(node)));
-                    run.nodeIds().forEach(node -> run.inject(new Fault.Restart(node)));
-                }));
+                .run(
+                        1,
+                        run -> run.after(Duration.ofSeconds(2), () -> {
+                            options.set(0, RaftOptions.of(HostValue.BINARY));
+                            run.nodeIds().forEach(node -> run.inject(new Fault.Crash(node)));
+                            run.nodeIds().forEach(node -> run.inject(new Fault.Restart(node)));
+                        }));
 
-        assertThat(latest.get("n0").at("n0").raft().status().core().leadership().leader()).isPresent();
+        assertThat(latest.get("n0").at("n0").raft().status().core().leadership().leader())
+                .isPresent();
     }
 
     @Test

@@ -92,12 +92,17 @@ class LargeStateTest {
     }
 
     private void awaitReady(int node) {
-        Awaitility.await("n" + node + " is ready").atMost(STEP_TIMEOUT).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
-            var probes = Files.readString(log(node)).replaceFirst("(?s).*answers probes at (\\S+).*", "$1");
-            try (var body = URI.create("http://" + probes + "/health/ready").toURL().openStream()) {
-                return body.read() >= 0;
-            }
-        });
+        Awaitility.await("n" + node + " is ready")
+                .atMost(STEP_TIMEOUT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> {
+                    var probes = Files.readString(log(node)).replaceFirst("(?s).*answers probes at (\\S+).*", "$1");
+                    try (var body = URI.create("http://" + probes + "/health/ready")
+                            .toURL()
+                            .openStream()) {
+                        return body.read() >= 0;
+                    }
+                });
     }
 
     private static long snapshotOf(JobStatusOk status) {

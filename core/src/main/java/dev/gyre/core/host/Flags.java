@@ -216,11 +216,11 @@ public final class Flags {
                     + argument.value().map(value -> " " + value).orElse("") + " is for a node on the network");
         }
         if (isShared && !argument.fits(flag)) {
-            throw new IllegalArgumentException(
-                    flag.flag() + " takes " + flag.value().label()
-                            + (flag.value() == HostFlag.Value.COUNT ? ", a positive number" : "")
+            throw new IllegalArgumentException(flag.flag() + " takes "
+                    + flag.value().label()
+                    + (flag.value() == HostFlag.Value.COUNT ? ", a positive number" : "")
                     + (flag.value() == HostFlag.Value.DURATION ? " with a unit, such as 500ms or 10s" : "") + ", not \""
-                            + argument.value().orElse("") + "\"");
+                    + argument.value().orElse("") + "\"");
         }
         return argument.wordsAs(flag);
     }

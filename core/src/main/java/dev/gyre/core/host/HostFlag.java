@@ -25,7 +25,8 @@ enum HostFlag {
     INSECURE(Scope.NETWORK, Value.NONE, "allow listening beyond this machine without TLS"),
     MAX_CONNECTIONS(Scope.SHARED, Value.COUNT, "the limit on open client connections"),
     IDLE_TIMEOUT(Scope.SHARED, Value.SECONDS, "close client connections that are idle this long"),
-    STALL_TIMEOUT(Scope.SHARED, Value.DURATION, "how long the thread or the disk may hang before the node is not ready"),
+    STALL_TIMEOUT(
+            Scope.SHARED, Value.DURATION, "how long the thread or the disk may hang before the node is not ready"),
     STOP_TIMEOUT(Scope.NETWORK, Value.SECONDS, "how long a graceful shutdown may take"),
     CLUSTER_STATE(Scope.SHARED, Value.STATE, "whether a node without data may found a Raft group"),
     RAFT_ELECTION_TIMEOUT(Scope.SHARED, Value.DURATION, "the shortest silence after which a leader is replaced"),

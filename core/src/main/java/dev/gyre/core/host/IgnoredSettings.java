@@ -100,13 +100,13 @@ final class IgnoredSettings {
                     && !(name.startsWith("GYRE_") && known.contains(name.substring(5)))) {
                 var nearest = Spelling.nearest(name.substring(5), known);
                 // Ignoring this one could let the node found a second group.
-                if (nearest.equals(Optional.of(HostFlag.CLUSTER_STATE.name())) && !given.contains(HostFlag.CLUSTER_STATE)) {
+                if (nearest.equals(Optional.of(HostFlag.CLUSTER_STATE.name()))
+                        && !given.contains(HostFlag.CLUSTER_STATE)) {
                     throw new IllegalArgumentException(
                             "unknown variable " + name + "; did you mean " + HostFlag.CLUSTER_STATE.variable() + "?");
                 }
-                nearest
-                        .ifPresent(meant ->
-                                warnings.add("the variable " + name + " is ignored; did you mean GYRE_" + meant + "?"));
+                nearest.ifPresent(meant ->
+                        warnings.add("the variable " + name + " is ignored; did you mean GYRE_" + meant + "?"));
                 HostFlag.of("--" + name.substring(5).toLowerCase(Locale.ROOT).replace('_', '-'))
                         .filter(flag -> flag.scope() == Scope.SERVICE)
                         .ifPresent(flag -> warnings.add("the variable " + name

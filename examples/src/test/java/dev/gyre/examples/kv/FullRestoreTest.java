@@ -66,7 +66,8 @@ class FullRestoreTest {
             admin.restore(file, AdminClient.Progress.NONE);
             admin.restore(file, AdminClient.Progress.NONE);
 
-            assertThat(client.call(new KvMsg.Get("0"), TIMEOUT).join().orThrow()).isEqualTo(new KvMsg.Value(value));
+            assertThat(client.call(new KvMsg.Get("0"), TIMEOUT).join().orThrow())
+                    .isEqualTo(new KvMsg.Value(value));
         } finally {
             process.destroyForcibly().onExit().join();
         }

@@ -51,7 +51,8 @@ public final class SettingsParser {
      */
     public NetOptions options() {
         var options = apply(NetOptions.DEFAULT, "--advertise", NetOptions::withAdvertise);
-        options = apply(options, "--stall-timeout", (it, time) -> it.withStallTimeout(Flags.parseDuration("the value", time)));
+        options = apply(
+                options, "--stall-timeout", (it, time) -> it.withStallTimeout(Flags.parseDuration("the value", time)));
         options = apply(options, "--probes", NetOptions::withProbes);
         options = apply(options, "--auth-tokens", (it, file) -> it.withAuthTokens(Path.of(file)));
         options = apply(options, "--auth-clients", (it, file) -> it.withAuthClients(Path.of(file)));

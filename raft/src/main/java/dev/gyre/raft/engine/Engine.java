@@ -87,7 +87,8 @@ public final class Engine implements StateAdmin {
         this.quota = quota;
         node = admin.node();
         internals = raft.internals();
-        var scratch = internals.options().durability().isDurable() ? node.storage().folder() : Optional.<Path>empty();
+        var scratch =
+                internals.options().durability().isDurable() ? node.storage().folder() : Optional.<Path>empty();
         holder = new StateHolder(state, quota, scratch);
         executor =
                 new StateExecutor(node, raft::holdDelivery, state instanceof State.OnDisk, group, internals.health());

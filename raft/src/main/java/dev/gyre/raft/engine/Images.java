@@ -81,7 +81,8 @@ final class Images {
     }
 
     private void encode(StateHolder.Captured captured) {
-        Callable<State.Image> encoding = () -> exclusively(state, captured.capture().encoding());
+        Callable<State.Image> encoding =
+                () -> exclusively(state, captured.capture().encoding());
         if (captured.capture().isCopy()) {
             Background.run(node, encoding, image -> encoded(captured, image));
         } else {

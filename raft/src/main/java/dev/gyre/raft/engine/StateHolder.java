@@ -115,8 +115,9 @@ final class StateHolder {
         }
         var current = upload;
         if (control instanceof Control.Begin(long size, var sha256)) {
-            current =
-                    current != null && current.isOf(size, sha256) ? current : Upload.begin(index, size, sha256, folder, scratch);
+            current = current != null && current.isOf(size, sha256)
+                    ? current
+                    : Upload.begin(index, size, sha256, folder, scratch);
             replaceUpload(current);
         } else if (current == null || current.id() != control.restore()) {
             return Outcome.of(notInProgress(control.restore()));

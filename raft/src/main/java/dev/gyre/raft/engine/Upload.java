@@ -48,7 +48,8 @@ final class Upload {
         this.spool = spool;
     }
 
-    static Upload begin(long id, long size, String sha256, Optional<Path> folder, Optional<Path> scratch) throws IOException {
+    static Upload begin(long id, long size, String sha256, Optional<Path> folder, Optional<Path> scratch)
+            throws IOException {
         return new Upload(id, size, sha256, spool(folder, scratch, FILE_PREFIX + id));
     }
 
@@ -173,8 +174,8 @@ final class Upload {
         return read(snapshot, folder, scratch, false);
     }
 
-    private static Optional<Upload> read(InputStream stream, Optional<Path> folder, Optional<Path> scratch, boolean isInFile)
-            throws IOException {
+    private static Optional<Upload> read(
+            InputStream stream, Optional<Path> folder, Optional<Path> scratch, boolean isInFile) throws IOException {
         stream.mark(MAGIC.length);
         var magic = stream.readNBytes(MAGIC.length);
         boolean isLarge = Arrays.equals(magic, LARGE_MAGIC);

@@ -383,7 +383,11 @@ public final class Group<E> implements JoiningReplica<E> {
         return change.newcomers().stream()
                 .filter(newcomer -> !live.contains(newcomer))
                 .map(newcomer -> newcomer + " is being added, but does not answer"
-                        + shared.node().peers().addressOf(newcomer).map(at -> " at " + at).orElse("")
+                        + shared.node()
+                                .peers()
+                                .addressOf(newcomer)
+                                .map(at -> " at " + at)
+                                .orElse("")
                         + ". Check that it runs there with this id, or cancel the change by removing it")
                 .toList();
     }

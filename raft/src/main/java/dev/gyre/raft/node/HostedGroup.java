@@ -73,17 +73,19 @@ final class HostedGroup<E> {
 
     private void open() {
         var storage = log.open(members);
-        storage.recovered().whenDone(outcome -> resources.loop().runVital(() -> {
-            var state = outcome.orThrow();
-            if (!members.all().isEmpty() && hasOnlyWaited(storage, state)) {
-                storage.close().whenDone(closed -> resources.loop().runVital(() -> {
-                    log.discard();
-                    open();
+        storage.recovered()
+                .whenDone(outcome -> resources.loop().runVital(() -> {
+                    var state = outcome.orThrow();
+                    if (!members.all().isEmpty() && hasOnlyWaited(storage, state)) {
+                        storage.close()
+                                .whenDone(closed -> resources.loop().runVital(() -> {
+                                    log.discard();
+                                    open();
+                                }));
+                    } else {
+                        group.start(storage, state);
+                    }
                 }));
-            } else {
-                group.start(storage, state);
-            }
-        }));
     }
 
     /** Returns whether a log was created by a node that waited in vain to be added, and so can never found the group. */

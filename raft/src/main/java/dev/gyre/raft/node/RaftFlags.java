@@ -71,8 +71,7 @@ final class RaftFlags {
         return switch (text) {
             case "new" -> ClusterState.NEW;
             case "existing" -> ClusterState.EXISTING;
-            default ->
-                throw new InvalidSetting(CLUSTER_STATE + " must be new or existing, not \"" + text + "\"");
+            default -> throw new InvalidSetting(CLUSTER_STATE + " must be new or existing, not \"" + text + "\"");
         };
     }
 

@@ -399,7 +399,12 @@ class AdminTest {
         run(calm(), operator -> {
             beginToAddPausedNode(operator, refused(ErrorCode.ABORT, "cancelled"));
             operator.pause(Duration.ofSeconds(1));
-            operator.status("n0", status -> assertThat(status.problems()).singleElement().asString().contains("n2 is being added"));
+            operator.status(
+                    "n0",
+                    status -> assertThat(status.problems())
+                            .singleElement()
+                            .asString()
+                            .contains("n2 is being added"));
             operator.ask("n1", () -> new Admin.RemoveMember("n2"), Outcome::orThrow);
             operator.status("n0", status -> assertThat(status.members()).hasSize(2));
         });
