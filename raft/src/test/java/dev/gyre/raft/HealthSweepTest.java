@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -115,9 +116,13 @@ class HealthSweepTest {
                 .settle(Duration.ofSeconds(3));
     }
 
+    private Server server(String node) {
+        return Objects.requireNonNull(servers.get(node));
+    }
+
     private String leader() {
         return servers.keySet().stream()
-                .filter(node -> servers.get(node).leads())
+                .filter(node -> server(node).leads())
                 .findFirst()
                 .orElseThrow();
     }
@@ -150,7 +155,7 @@ class HealthSweepTest {
                 case HUNG_DISK -> run.inject(new ExtraFault.HungDisk(node, STALL));
                 case STUCK_MACHINE -> {
                     var released = new Promise<Boolean>();
-                    servers.get(node).raft.holdDelivery(released);
+                    server(node).raft.holdDelivery(released);
                     run.after(STALL, () -> released.complete(new Outcome.Ok<>(true)));
                 }
                 case SLOW_OUTPUT -> others.forEach(to -> run.inject(new ExtraFault.NarrowLink(node, to, rate, STALL)));
@@ -163,7 +168,7 @@ class HealthSweepTest {
                     });
             }
             run.after(READY_LIMIT, () -> {
-                boolean isReady = servers.get(node).isReady();
+                boolean isReady = server(node).isReady();
                 assertThat(isReady && (stall == Stall.HUNG_DISK || stall == Stall.STUCK_MACHINE))
                         .as("%s is ready despite %s", node, stall)
                         .isFalse();
@@ -176,7 +181,7 @@ class HealthSweepTest {
 
     private void probe(SimulationRun<Msg> run, String node) {
         long now = run.nowNanos();
-        if (!servers.get(node).isReady()) {
+        if (!server(node).isReady()) {
             unreadyNanos.put(node, now);
         }
         long served = servedNanos.getOrDefault(node, 0L);
@@ -199,8 +204,8 @@ class HealthSweepTest {
     void largeWriteOnSlowLinksSucceedsWithoutAnElection() {
         var outcomes = new ArrayList<Outcome<Msg>>();
         var terms = new ArrayList<Long>();
-        Runnable recordTerm = () ->
-                terms.add(servers.get("n0").raft.status().core().leadership().term());
+        Runnable recordTerm =
+                () -> terms.add(server("n0").raft.status().core().leadership().term());
         simulation(3, Duration.ofSeconds(6))
                 .run(
                         1,

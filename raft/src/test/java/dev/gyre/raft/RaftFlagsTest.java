@@ -10,6 +10,7 @@ import dev.gyre.raft.core.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -58,7 +59,13 @@ class RaftFlagsTest {
                             run.nodeIds().forEach(node -> run.inject(new Fault.Restart(node)));
                         }));
 
-        assertThat(latest.get("n0").at("n0").raft().status().core().leadership().leader())
+        assertThat(Objects.requireNonNull(latest.get("n0"))
+                        .at("n0")
+                        .raft()
+                        .status()
+                        .core()
+                        .leadership()
+                        .leader())
                 .isPresent();
     }
 

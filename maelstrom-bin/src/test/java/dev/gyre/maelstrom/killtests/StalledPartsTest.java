@@ -10,6 +10,7 @@ import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
 import dev.gyre.testsupport.Slow;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -39,10 +40,10 @@ class StalledPartsTest {
     @TempDir
     Path folder;
 
-    private Process process;
+    private OutputStream commands = OutputStream.nullOutputStream();
     private String probes = "";
     private String http = "";
-    private HttpClient client;
+    private HttpClient client = HttpClient.newHttpClient();
     private final ArrayNode alertTests = JSON.createArrayNode();
 
     @Test
@@ -53,7 +54,7 @@ class StalledPartsTest {
                 Files.createDirectory(folder.resolve("data")).resolve("n0"),
                 Files.createDirectory(folder.resolve("real")));
         issueCertificate("-1H");
-        start();
+        var process = start();
         try {
             awaitReady();
             expectAlerts(get(probes + "/metrics").body(), "count(ALERTS)", 0);
@@ -97,8 +98,8 @@ class StalledPartsTest {
         run(Program.PROMTOOL.path().toString(), "test", "rules", file.toString());
     }
 
-    private void start() throws IOException {
-        process = new ProcessBuilder(
+    private Process start() throws IOException {
+        var process = new ProcessBuilder(
                         jdkProgram("java"),
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
@@ -112,6 +113,8 @@ class StalledPartsTest {
         var output = process.inputReader(StandardCharsets.UTF_8);
         probes = "http://" + output.readLine();
         http = "https://" + output.readLine();
+        commands = process.getOutputStream();
+        return process;
     }
 
     /** Replaces the node's certificate by one that is valid for a day from {@code start}, and trusts that alone. */
@@ -152,8 +155,8 @@ class StalledPartsTest {
     }
 
     private void send(String command) throws IOException {
-        process.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
-        process.getOutputStream().flush();
+        commands.write((command + "\n").getBytes(StandardCharsets.UTF_8));
+        commands.flush();
     }
 
     private HttpResponse<String> get(String url) throws IOException, InterruptedException {

@@ -64,7 +64,7 @@ final class StallingNode implements Service<StallingNode.Nothing, Runnable> {
         }
     }
 
-    /** @param args the data folder, and the files of the certificate and the key */
+    /** Runs the node, given the data folder and the files of the certificate and the key. */
     public static void main(String[] args) throws IOException {
         var tls = new Tls(Path.of(args[1]), Path.of(args[2]), Path.of(args[1]));
         var settings = NetSettings.of("n0")

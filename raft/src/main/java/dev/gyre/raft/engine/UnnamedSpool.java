@@ -38,7 +38,7 @@ final class UnnamedSpool implements Spool {
     @Override
     public OutputStream append() {
         return new BufferedOutputStream(Channels.newOutputStream(file)) {
-            /** A channel copies what it writes into a direct buffer, which its thread then keeps. */
+            // A channel copies what it writes into a direct buffer, which its thread then keeps.
             @Override
             public void write(byte[] bytes, int from, int length) throws IOException {
                 for (int done = 0; done < length; done += PIECE_BYTES) {

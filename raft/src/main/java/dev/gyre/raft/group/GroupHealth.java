@@ -28,6 +28,8 @@ final class GroupHealth {
     /** A commit may take this many election timeouts, so that a group on slow links needs no other stall timeout. */
     private static final int COMMIT_TIMEOUTS = 10;
 
+    private static final List<Part> PARTS = List.of(Part.COMMIT, Part.APPLY, Part.SNAPSHOT);
+
     private final Health health;
     private final String group;
     private final String label;
@@ -113,7 +115,10 @@ final class GroupHealth {
     void sampleDeliveries(boolean hasWork, long applied) {
         deliveries.sample(hasWork, applied != appliedIndex);
         appliedIndex = applied;
-        boolean hasChanged = update(Part.COMMIT) | update(Part.APPLY) | update(Part.SNAPSHOT);
+        boolean hasChanged = false;
+        for (var part : PARTS) {
+            hasChanged |= update(part);
+        }
         if (hasChanged && stalled.isEmpty()) {
             log.info("{}: the group is making progress again", label);
         } else if (hasChanged) {

@@ -344,7 +344,6 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         }
     }
 
-    /** Routes a message. Returns false if it is refused because its sender is not a member. */
     private void arriving(String peer) {
         if (shared.census().hasManyGroups()) {
             shared.liveness().heard(peer);
@@ -352,6 +351,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         List.copyOf(routes.values()).forEach(target -> target.group().arriving(peer));
     }
 
+    /** Routes a message. Returns false if it is refused because its sender is not a member. */
     private boolean receive(String src, RaftWire wire) {
         if (shared.census().hasManyGroups()) {
             shared.liveness().heard(src);
