@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * receive the same entries, and all serve once the faults end. In a third of the runs, one node stays down.
  */
 class RotTest {
-    private static final Seeds SEEDS = Seeds.of(6, 1_000).pinned(3007, 9439);
+    private static final Seeds SEEDS = Seeds.of(6, 1_000).pinned(304, 3007, 9439);
 
     @Test
     void allHostsReceiveTheSameEntriesDespiteBitRot() {

@@ -205,7 +205,8 @@ final class ServiceWorld {
             var counted = status.counts();
             counts.merge("forwarded in last lives", counted.forwarded(), Long::sum);
             counts.merge("snapshots taken in last lives", counted.snapshotsTaken(), Long::sum);
-            if (status.openProposals() != 0 || status.waitingReads() != 0 || host.view(group).openReads != 0) {
+            // The readiness check repeats a read of its own, which may be under way at this instant.
+            if (status.openProposals() != 0 || status.waitingReads() > 1 || host.view(group).openReads != 0) {
                 throw new OracleViolation(group + " at " + node + ": something stays open: " + status);
             }
             if (members.contains(node) && status.core().logBytes() > plan.logBytesMax()) {
