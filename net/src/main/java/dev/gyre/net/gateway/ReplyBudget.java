@@ -32,7 +32,7 @@ public final class ReplyBudget {
         return waitingBytes.get() > limitBytes;
     }
 
-    /** Has an action run once on the node's thread, after the next bytes have been written or a client has left. */
+    /** Runs an action once on the node's thread, after the next write or when a client disconnects. */
     void awaitRoom(Runnable action) {
         waiter.set(action);
     }

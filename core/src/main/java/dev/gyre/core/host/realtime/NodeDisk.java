@@ -38,7 +38,7 @@ final class NodeDisk implements AutoCloseable {
      *
      * @param threads the prefix of the thread names
      * @param loop runs a completion on the node's thread; it may be called from any thread
-     * @param watch is told of each sync
+     * @param watch records the start and the end of each sync
      */
     NodeDisk(String nodeId, String threads, StorageOpener opener, Consumer<Runnable> loop, Watch watch) {
         this.nodeId = nodeId;
