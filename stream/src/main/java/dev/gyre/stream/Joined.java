@@ -96,16 +96,19 @@ public final class Joined<K, T, U> {
      * that no further partner can arrive; the end of the input does not remove it, since a durable job may read more
      * input later.
      *
-     * @param before how much earlier than the left record the right one may be
-     * @param after how much later than the left record the right one may be
-     * @throws IllegalArgumentException if either duration is negative
+     * @param before how much earlier than the left record the right one may be. If it is negative, the right one must be
+     *     at least that much later: {@code within(ofMinutes(-7), ofMinutes(10))} means 7 to 10 minutes later
+     * @param after how much later than the left record the right one may be. If it is negative, the right one must be at
+     *     least that much earlier
+     * @throws IllegalArgumentException if the sum of the durations is negative
      */
     public Pairs<K, T, U> within(Duration before, Duration after) {
-        if (before.isNegative() || after.isNegative()) {
-            throw new IllegalArgumentException(
-                    "within: the bounds must not be negative, but were " + before + " before and " + after + " after");
+        var bounds = new IntervalBounds(
+                Math.max(EventTime.nanos(before), -Long.MAX_VALUE), Math.max(EventTime.nanos(after), -Long.MAX_VALUE));
+        if (-bounds.before() > bounds.after()) {
+            throw new IllegalArgumentException("within: the interval from " + before + " before to " + after
+                    + " after is empty: the sum of the two bounds must not be negative");
         }
-        var bounds = new IntervalBounds(EventTime.nanos(before), EventTime.nanos(after));
         return pairs(new Bounded(
                 WindowDeclarations.join(bounds),
                 (settings, function) -> TimeOperators.join(settings, bounds, function),
@@ -357,7 +360,7 @@ public final class Joined<K, T, U> {
             var graph = pairs.graph();
             var factory = Operators.of(Stateless.Map.class, function);
             return pairs.derive(
-                    errors.guard(graph, factory, guarded -> graph.stateless(name, guarded, pairs.processInput(1))));
+                    errors.guard(graph, factory, guarded -> graph.stateless(name, guarded, pairs.partitioned())));
         }
 
         private <R> KeyedStream<K, R> innerJoin(

@@ -1,6 +1,7 @@
 package dev.gyre.stream;
 
 import dev.gyre.stream.api.Aggregate;
+import dev.gyre.stream.api.AsyncOptions;
 import dev.gyre.stream.api.BroadcastFunction;
 import dev.gyre.stream.api.CoProcessFunction;
 import dev.gyre.stream.api.EventTime;
@@ -8,6 +9,7 @@ import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.KeyedFunction;
 import dev.gyre.stream.api.ProcessFunction;
+import dev.gyre.stream.api.Retention;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Spans;
 import dev.gyre.stream.api.SubKey;
@@ -116,8 +118,8 @@ public final class KeyedStream<K, T> {
 
     /**
      * Skips the records for which the next operator's function throws, as {@link Stream#onError()} does. The next
-     * operator may also be a fold, a stateful function, a process function with one input in arrival order, or a
-     * window. A skipped record leaves the state and the timers of
+     * operator may also be a fold, a stateful function, a process function, a window, or any method that creates a table
+     * or joins with one. A skipped record leaves the state and the timers of
      * its key unchanged, provided that the state is immutable or can be copied. Nothing that a stateful function
      * emitted for the record is passed on.
      *
@@ -131,7 +133,7 @@ public final class KeyedStream<K, T> {
      * function made in place before it threw. Exceptions from a timer, or from merging accumulators or computing a
      * window's result, belong to no single record and still restart the job.
      *
-     * <p>{@link #values}, {@link #entries} and {@link #join} cannot follow this call; for joins, use
+     * <p>{@link #values}, {@link #entries} and {@link #join(KeyedStream)} cannot follow this call; for such joins, use
      * {@link Joined.Pairs#onError()}.
      */
     public KeyedStream<K, T> onError() {
@@ -214,7 +216,18 @@ public final class KeyedStream<K, T> {
      */
     public <U> KeyedStream<K, U> mapAsync(
             String name, int maxCalls, Duration timeout, Function<? super T, ? extends CompletionStage<U>> function) {
-        return derive(new Lookups(name, maxCalls, timeout, function, errors).addKeyed(graph, vertex));
+        return mapAsync(name, Lookups.options(name, maxCalls, timeout), function);
+    }
+
+    /**
+     * Calls an asynchronous function for each record, with retries or without regard to order if {@code options} say so;
+     * otherwise like {@link #mapAsync(String, int, Duration, Function)}.
+     *
+     * @since 0.3.0
+     */
+    public <U> KeyedStream<K, U> mapAsync(
+            String name, AsyncOptions options, Function<? super T, ? extends CompletionStage<U>> function) {
+        return derive(new Lookups(name, options, function, errors).addKeyed(graph, vertex));
     }
 
     /**
@@ -455,20 +468,15 @@ public final class KeyedStream<K, T> {
      * {@link #byTime()} lets you change. State and timers are as in {@link #process(String, ProcessFunction)}.
      *
      * @param name the name of the keyed state; unique in the job
-     * @throws IllegalArgumentException if the name is blank or taken, or if {@code onError} was called just before
+     * @throws IllegalArgumentException if the name is blank or taken
      */
     public <B, V, O> KeyedStream<K, O> process(
             String name, Broadcast<B, V> broadcast, BroadcastFunction<K, T, B, V, O> function) {
         return byTime().process(name, broadcast, function, false);
     }
 
-    /** Returns the input for a process function that cannot skip records. One with two inputs is an exchange itself. */
+    /** Returns the input for a process function with that many inputs. One with two is an exchange itself. */
     Vertex processInput(int inputs) {
-        if (errors.skips()) {
-            throw new IllegalArgumentException(
-                    "onError(…) cannot be used before an operator that works in time order or has"
-                            + " a second input: check the records in an earlier map or filter, or catch the exception in the function");
-        }
         return inputs == 1 ? partitioned() : vertex;
     }
 
@@ -618,6 +626,24 @@ public final class KeyedStream<K, T> {
     }
 
     /**
+     * Gives the keys of the next operator a time to live. Call {@code asTable}, {@code aggregate} or {@code countWindow} on
+     * the result. A key expires when it has had no record for that long: its row is deleted, and its aggregate starts anew.
+     * The records must have timestamps.
+     *
+     * <pre>{@code
+     * Table<String, Customer> recent = registrations
+     *         .keyBy("name", Customer::name)
+     *         .withRetention(Retention.of(Duration.ofDays(30)))
+     *         .asTable("recent customers");
+     * }</pre>
+     *
+     * @since 0.3.0
+     */
+    public TimeOrdered<K, T> withRetention(Retention retention) {
+        return byTime().withRetention(retention);
+    }
+
+    /**
      * Returns a table of the last record of each key.
      *
      * <pre>{@code
@@ -652,7 +678,7 @@ public final class KeyedStream<K, T> {
      * @param toRow returns the row that a record stands for, or empty for a deletion
      */
     public <V> Table<K, V> asTable(String name, Function<? super T, Optional<V>> toRow) {
-        return new Table.Input<>(this).asTable(name, toRow);
+        return new TableInput<>(this).asTable(name, toRow);
     }
 
     /**
@@ -669,7 +695,24 @@ public final class KeyedStream<K, T> {
      *     result, which must not be null
      */
     public <A, R> Table<K, R> aggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new Table.Input<>(this).aggregate(name, aggregate);
+        return new TableInput<>(this).aggregate(name, aggregate);
+    }
+
+    /**
+     * Aggregates all records of each key, and emits one result for each key when the input ends. Records are added as
+     * in {@link #aggregate}. A durable job that later reads more input keeps the accumulators, and emits new results for
+     * the keys that have had records since.
+     *
+     * <pre>{@code
+     * KeyedStream<String, Long> totals = orders.finalAggregate("orders in all", Aggregate.count());
+     * }</pre>
+     *
+     * @param name the name of the state; unique in the job
+     * @param aggregate its {@code merge} is never called. The job must be able to serialize its accumulator
+     * @since 0.3.0
+     */
+    public <A, R> KeyedStream<K, R> finalAggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
+        return new TableInput<>(this).finalAggregate(name, aggregate);
     }
 
     /**
@@ -680,7 +723,7 @@ public final class KeyedStream<K, T> {
      * @param name the name of the state; unique in the job
      */
     public KeyedStream<K, T> deduplicate(String name) {
-        return new Table.Input<>(this).deduplicate(name, Optional.empty());
+        return new TableInput<>(this).deduplicate(name, Optional.empty());
     }
 
     /**
@@ -719,7 +762,7 @@ public final class KeyedStream<K, T> {
      */
     public <A, R> KeyedStream<K, R> countWindow(
             String name, int size, int slide, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new Table.Input<>(this).countWindow(name, size, slide, aggregate);
+        return new TableInput<>(this).countWindow(name, size, slide, aggregate);
     }
 
     /**

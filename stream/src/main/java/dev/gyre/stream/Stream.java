@@ -1,5 +1,6 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.api.AsyncOptions;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.Handler;
@@ -223,7 +224,25 @@ public final class Stream<T> {
      */
     public <U> Stream<U> mapAsync(
             String name, int maxCalls, Duration timeout, Function<? super T, ? extends CompletionStage<U>> function) {
-        return derive(new Lookups(name, maxCalls, timeout, function, errors).addUnkeyed(graph, vertex));
+        return mapAsync(name, Lookups.options(name, maxCalls, timeout), function);
+    }
+
+    /**
+     * Calls an asynchronous function for each record, with retries or without regard to order if {@code options} say so;
+     * otherwise like {@link #mapAsync(String, int, Duration, Function)}.
+     *
+     * <pre>{@code
+     * AsyncOptions options = AsyncOptions.of(100, Duration.ofSeconds(5))
+     *         .withRetries(3, Duration.ofMillis(100))
+     *         .unordered();
+     * Stream<Invoice> invoices = orders.mapAsync("invoices", options, billing::invoice);
+     * }</pre>
+     *
+     * @since 0.3.0
+     */
+    public <U> Stream<U> mapAsync(
+            String name, AsyncOptions options, Function<? super T, ? extends CompletionStage<U>> function) {
+        return derive(new Lookups(name, options, function, errors).addUnkeyed(graph, vertex));
     }
 
     /**

@@ -2,37 +2,27 @@ package dev.gyre.stream;
 
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Change;
-import dev.gyre.stream.api.CoProcessFunction;
-import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.MapState;
-import dev.gyre.stream.api.Output;
-import dev.gyre.stream.api.ProcessFunction;
+import dev.gyre.stream.api.Retention;
 import dev.gyre.stream.codec.Copies;
-import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Operators;
-import dev.gyre.stream.graph.ProcessVertexBuilder;
 import dev.gyre.stream.manifest.Declaration;
-import dev.gyre.stream.operator.Stateless;
-import dev.gyre.stream.table.CountWindows;
-import dev.gyre.stream.table.FirstPerKey;
+import dev.gyre.stream.process.SilentChange;
+import dev.gyre.stream.table.ChangeStep;
 import dev.gyre.stream.table.ForeignKeyJoin;
 import dev.gyre.stream.table.GroupChange;
 import dev.gyre.stream.table.GroupFold;
 import dev.gyre.stream.table.Ranking;
-import dev.gyre.stream.table.RunningAggregate;
-import dev.gyre.stream.table.StreamTableJoin;
 import dev.gyre.stream.table.TableJoin;
-import dev.gyre.stream.table.Upserts;
-import dev.gyre.stream.table.ValueCopier;
-import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A table with at most one row per key, which changes over time. {@link KeyedStream#asTable} and
@@ -53,6 +43,8 @@ import java.util.function.Predicate;
  * every run if those of the input tables are, but the changes that lead there may differ. A table with timestamps
  * cannot be joined with one that has none.
  *
+ * <p>Rows stay until they are deleted, unless they have a {@link Retention}.
+ *
  * <p>Rows must be of {@linkplain Job.Flow#types(Class[]) types that the job can serialize}, must not be null, and must
  * not be modified. They are compared with {@code equals}. Functions must always return equal results for equal rows,
  * since they are applied again to a row when it is replaced. Names follow the rules at {@link KeyedStream}.
@@ -66,23 +58,64 @@ public final class Table<K, V> {
     /** The name of the stateful operator whose rows this table has, or maps or filters. */
     private final String origin;
 
-    private final KeyedStream<K, Change<V>> changes;
+    /** The labels of the steps without state that lead from the origin to this table. */
+    private final List<String> steps;
 
-    Table(String origin, KeyedStream<K, Change<V>> changes) {
+    /** The changes. They may be wrapped as {@link SilentChange}s if {@link #isSilent}. */
+    private final KeyedStream<K, ?> changes;
+
+    /** Whether this table, or one that it is derived from, has a silent retention. */
+    private final boolean isSilent;
+
+    Table(String origin, KeyedStream<K, ?> changes, boolean isSilent) {
+        this(origin, List.of(), changes, isSilent);
+    }
+
+    private Table(String origin, List<String> steps, KeyedStream<K, ?> changes, boolean isSilent) {
         this.origin = origin;
+        this.steps = steps;
         this.changes = changes;
+        this.isSilent = isSilent;
     }
 
     /**
      * Returns the insertions, updates and deletions of this table, each under the key of its row. The {@code before} of
-     * a change is the {@code after} of the previous change of that key.
+     * a change is the {@code after} of the previous change of that key, unless the row has
+     * {@linkplain Retention#silent expired silently} in between.
      *
      * <pre>{@code
      * Stream<String> lines = perCity.changes().entries().map(city -> city.key() + ": " + city.value());
      * }</pre>
      */
+    @SuppressWarnings("unchecked") // no wrapper is left
     public KeyedStream<K, Change<V>> changes() {
-        return changes;
+        var visible = isSilent
+                ? changes.filter(change -> !(change instanceof SilentChange(Change<?> silent) && silent.isDelete()))
+                        .map(SilentChange::unwrap)
+                : changes;
+        return (KeyedStream<K, Change<V>>) visible;
+    }
+
+    /**
+     * Returns a table of the rows of this one that have changed within the time to live. A row that has expired returns
+     * with its next change. Use this before a join or a ranking that should keep only recent rows, or after one.
+     *
+     * <pre>{@code
+     * Table<String, List<Order>> largestToday = openOrders
+     *         .withRetention("orders of today", Retention.of(Duration.ofDays(1)))
+     *         .groupBy("customer", Order::customer)
+     *         .top("largest today", 3, Order::cents);
+     * }</pre>
+     *
+     * <p>This stores a copy of the rows, and does not remove any from this table. To bound the state of this table as well,
+     * create it with {@link KeyedStream#withRetention} or {@link Windowed#withRetention} instead.
+     *
+     * @param name the name of the state; unique in the job
+     * @throws IllegalArgumentException if the table has no timestamps
+     * @since 0.3.0
+     */
+    public Table<K, V> withRetention(String name, Retention retention) {
+        return input().copy(name, retention);
     }
 
     /**
@@ -95,10 +128,10 @@ public final class Table<K, V> {
 
     /** Returns a table of the results of applying {@code function} to each key and its row; see {@link #map}. */
     public <U> Table<K, U> mapWithKey(BiFunction<? super K, ? super V, ? extends U> function) {
-        return new Table<>(origin, flatMap("map", (entry, out) -> {
-            Change<U> mapped = entry.value().map(row -> function.apply(entry.key(), row));
-            Change.between(mapped.before(), mapped.after()).ifPresent(out::emit);
-        }));
+        return transform("map", (key, change, out) -> {
+            Change<U> mapped = change.map(row -> function.apply(key, row));
+            Change.between(mapped.before(), mapped.after()).ifPresent(out);
+        });
     }
 
     /**
@@ -106,17 +139,19 @@ public final class Table<K, V> {
      * operator has no state.
      */
     public Table<K, V> filter(Predicate<? super V> predicate) {
-        return new Table<>(
-                origin,
-                flatMap(
-                        "filter",
-                        (entry, out) -> entry.value().filter(predicate).ifPresent(out::emit)));
+        return transform(
+                "filter", (key, change, out) -> change.filter(predicate).ifPresent(out));
     }
 
-    private <U> KeyedStream<K, U> flatMap(String label, BiConsumer<Keyed<K, Change<V>>, Output<U>> function) {
-        var graph = changes.graph();
-        var entries = graph.stateless("entries", Operators.of(Stateless.Entry.class), changes.processInput(1));
-        return changes.derive(graph.stateless(label, Operators.of(Stateless.FlatMap.class, function), entries));
+    private <U> Table<K, U> transform(String label, ChangeStep.Step<K, V> step) {
+        var longer = new ArrayList<>(steps);
+        longer.add(label);
+        return new Table<>(origin, List.copyOf(longer), apply(label, step), isSilent);
+    }
+
+    private KeyedStream<K, Object> apply(String label, ChangeStep.Step<K, V> step) {
+        return changes.derive(
+                changes.graph().stateless(label, Operators.of(ChangeStep.class, step), changes.partitioned()));
     }
 
     /**
@@ -166,7 +201,8 @@ public final class Table<K, V> {
     private <U, R> Table<K, R> joinRows(
             String name, String type, Table<K, U> other, BiFunction<Optional<V>, Optional<U>, Optional<R>> function) {
         var declaration = Declaration.of("table join").fixed("join type", type, OTHER_ROWS);
-        return new Table<>(name, input().process(name, declaration, other.input(), new TableJoin<>(function)));
+        var joined = input().process(name, declaration, other.input(), new TableJoin<>(function));
+        return new Table<>(name, joined, isSilent || other.isSilent);
     }
 
     /**
@@ -184,13 +220,13 @@ public final class Table<K, V> {
      *
      * @param name the name of the state with the results. The rows of both tables are in a second state, whose name is
      *     {@code name + " by foreign key"}
-     * @param foreignKey returns a key of {@code other}, and never null
+     * @param foreignKey returns a key of {@code other}, or null if the row refers to none
      * @throws IllegalArgumentException if only one of the tables has timestamps
      */
     public <F, U, R> Table<K, R> join(
             String name,
             Table<F, U> other,
-            Function<? super V, ? extends F> foreignKey,
+            Function<? super V, ? extends @Nullable F> foreignKey,
             BiFunction<? super V, ? super U, ? extends R> function) {
         return joinReferred(
                 name,
@@ -207,7 +243,7 @@ public final class Table<K, V> {
     public <F, U, R> Table<K, R> leftJoin(
             String name,
             Table<F, U> other,
-            Function<? super V, ? extends F> foreignKey,
+            Function<? super V, ? extends @Nullable F> foreignKey,
             BiFunction<? super V, Optional<U>, ? extends R> function) {
         return joinReferred(
                 name, "left", other, foreignKey, (row, right) -> Optional.of(joined(function.apply(row, right))));
@@ -218,21 +254,25 @@ public final class Table<K, V> {
             String name,
             String type,
             Table<F, U> other,
-            Function<? super V, ? extends F> foreignKey,
+            Function<? super V, ? extends @Nullable F> foreignKey,
             BiFunction<V, Optional<U>, Optional<R>> function) {
         changes.graph().registerType(ForeignKeyJoin.Match.class);
+        changes.graph().registerType(ForeignKeyJoin.NullForeignKey.class);
+        boolean keepsUnmatched = type.equals("left");
+        TableInput<F, GroupChange<F, V>> referring = regroup("foreign key", (key, change, out) -> {
+            Function<V, @Nullable Object> referred = row -> {
+                Object found = foreignKey.apply(row);
+                return found == null && keepsUnmatched ? new ForeignKeyJoin.NullForeignKey(key) : found;
+            };
+            GroupChange.split(key, change, referred, out);
+        });
         var declaration = Declaration.of("foreign-key join").fixed("join type", type, OTHER_ROWS);
-        KeyedStream<K, ForeignKeyJoin.Match<R>> matches = this.<F>regroup("foreign key", foreignKey)
-                .process(name + " by foreign key", declaration, other.input(), new ForeignKeyJoin<F, V, U, R>(function))
-                .values()
-                .keyBy("primary key", match -> (K) match.key());
-        return new Table<>(
-                name,
-                new Input<>(matches)
-                        .process(
-                                name,
-                                Declaration.of("result of a foreign-key join"),
-                                new ForeignKeyJoin.Collector<K, R>()));
+        KeyedStream<F, ?> matches = referring.process(
+                name + " by foreign key", declaration, other.input(), new ForeignKeyJoin<F, V, U, R>(function));
+        KeyedStream<K, ?> returned = matches.values().keyBy("primary key", match ->
+                (K) ((ForeignKeyJoin.Match<?>) SilentChange.unwrap(match)).key());
+        return TableInput.<K, ForeignKeyJoin.Match<R>>ofChanges(returned, Optional.empty(), isSilent || other.isSilent)
+                .toTable(name, Declaration.of("result of a foreign-key join"), new ForeignKeyJoin.Collector<K, R>());
     }
 
     /**
@@ -245,26 +285,35 @@ public final class Table<K, V> {
      * }</pre>
      *
      * @param name the new key's label in the plan; it need not be unique
-     * @param group returns a row's new key, which must be non-null and of a type that {@link Stream#keyBy} allows
+     * @param group returns a row's new key, which must be of a type that {@link Stream#keyBy} allows, or null for a row
+     *     that belongs to no group
      */
-    public <G> Grouped<G, V> groupBy(String name, Function<? super V, ? extends G> group) {
-        return new Grouped<>(changes.graph(), regroup(name, group));
+    public <G> Grouped<G, V> groupBy(String name, Function<? super V, ? extends @Nullable G> group) {
+        return new Grouped<>(
+                changes.graph(), regroup(name, (key, change, out) -> GroupChange.split(key, change, group, out)));
     }
 
-    private <G> Input<G, GroupChange<G, V>> regroup(String label, Function<? super V, ? extends G> group) {
+    /** Partitions the {@link GroupChange}s that {@code split} emits by their groups. */
+    @SuppressWarnings("unchecked") // the step computes groups of this type
+    private <G> TableInput<G, GroupChange<G, V>> regroup(String label, ChangeStep.Step<K, V> split) {
         changes.graph().registerType(GroupChange.class);
-        KeyedStream<K, GroupChange<G, V>> split =
-                flatMap("regroup", (entry, out) -> GroupChange.split(entry.key(), entry.value(), group, out));
-        return new Input<>(split.values().keyBy(label, GroupChange::group), Optional.of(origin));
+        KeyedStream<G, ?> regrouped = apply("regroup", split)
+                .values()
+                .keyBy(label, change -> ((GroupChange<G, V>) SilentChange.unwrap(change)).group());
+        return TableInput.ofChanges(regrouped, lineage(), isSilent);
     }
 
     /** Checks the result of an application's join function, since null would be taken for the absence of a row. */
-    private static <R> R joined(R result) {
+    static <R> R joined(R result) {
         return Objects.requireNonNull(result, "the result of a join function must not be null");
     }
 
-    private Input<K, Change<V>> input() {
-        return new Input<>(changes, Optional.of(origin));
+    TableInput<K, Change<V>> input() {
+        return TableInput.ofChanges(changes, lineage(), isSilent);
+    }
+
+    private Optional<TableInput.Lineage> lineage() {
+        return Optional.of(new TableInput.Lineage(origin, steps));
     }
 
     /**
@@ -275,9 +324,9 @@ public final class Table<K, V> {
      */
     public static final class Grouped<G, V> {
         private final Graph graph;
-        private final Input<G, GroupChange<G, V>> rows;
+        private final TableInput<G, GroupChange<G, V>> rows;
 
-        private Grouped(Graph graph, Input<G, GroupChange<G, V>> rows) {
+        private Grouped(Graph graph, TableInput<G, GroupChange<G, V>> rows) {
             this.graph = graph;
             this.rows = rows;
         }
@@ -327,7 +376,7 @@ public final class Table<K, V> {
                 }
             });
             var function = new GroupFold<G, V, S>(initial, add, subtract, rows.copier());
-            return new Table<>(name, rows.process(name, declaration, function));
+            return rows.toTable(name, declaration, function);
         }
 
         /**
@@ -362,111 +411,7 @@ public final class Table<K, V> {
             }
             var declaration =
                     Declaration.of("ranking").fixed("rows", (isHighestFirst ? "top " : "bottom ") + limit, OTHER_ROWS);
-            return new Table<>(name, rows.process(name, declaration, new Ranking<G, V>(limit, score, isHighestFirst)));
-        }
-    }
-
-    /**
-     * A keyed stream as the input of the built-in functions in {@link dev.gyre.stream.table}. They all take late
-     * records unless the application diverts them, and work in time order if there are timestamps.
-     */
-    static final class Input<K, T> {
-        private final TimeOrdered<K, T> records;
-        private final boolean isOrdered;
-
-        /** The table whose changes these records are, if any. */
-        private final Optional<String> table;
-
-        /** Creates an input that is in time order if it has timestamps. */
-        Input(KeyedStream<K, T> stream) {
-            this(stream, Optional.empty());
-        }
-
-        private Input(KeyedStream<K, T> stream, Optional<String> table) {
-            // A stream that has timestamps only in part counts as ordered, and is then refused.
-            this(
-                    stream.byTime(),
-                    !EventTimeChecks.generatorsBefore(stream.processInput(2)).isEmpty(),
-                    table);
-        }
-
-        /** Creates an input that must have timestamps. */
-        Input(TimeOrdered<K, T> records) {
-            this(records, true, Optional.empty());
-        }
-
-        private Input(TimeOrdered<K, T> records, boolean isOrdered, Optional<String> table) {
-            this.table = table;
-            this.records = records.withoutDropping();
-            this.isOrdered = isOrdered;
-        }
-
-        <V> Table<K, V> asTable(String name, Function<? super T, Optional<V>> toRow) {
-            return new Table<>(name, process(name, Declaration.of("table"), new Upserts<K, T, V>(toRow)));
-        }
-
-        <A, R> Table<K, R> aggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
-            var function = new RunningAggregate<K, T, A, R>(aggregate, copier());
-            return new Table<>(name, process(name, Declaration.of("running aggregate"), function));
-        }
-
-        KeyedStream<K, T> deduplicate(String name, Optional<Duration> timeToLive) {
-            if (timeToLive.isPresent() && !timeToLive.get().isPositive()) {
-                throw new IllegalArgumentException(
-                        "deduplicate \"" + name + "\": the time to live must be positive, but was " + timeToLive.get());
-            }
-            return process(name, Declaration.of("deduplication"), FirstPerKey.of(timeToLive));
-        }
-
-        <A, R> KeyedStream<K, R> countWindow(
-                String name, int size, int slide, Aggregate<? super T, A, ? extends R> aggregate) {
-            var declaration = Declaration.of("count window")
-                    .fixed("window", size + " records every " + slide, "the stored windows would cover other records");
-            return process(name, declaration, new CountWindows<K, T, A, R>(size, slide, aggregate));
-        }
-
-        <V, R> KeyedStream<K, R> join(
-                String name, Table<K, V> table, BiFunction<? super T, ? super V, ? extends R> function) {
-            return lookUp(name, table, (record, row) -> row.map(present -> joined(function.apply(record, present))));
-        }
-
-        <V, R> KeyedStream<K, R> leftJoin(
-                String name, Table<K, V> table, BiFunction<? super T, Optional<V>, ? extends R> function) {
-            return lookUp(name, table, (record, row) -> Optional.of(joined(function.apply(record, row))));
-        }
-
-        private <V, R> KeyedStream<K, R> lookUp(
-                String name, Table<K, V> table, BiFunction<T, Optional<V>, Optional<R>> function) {
-            var rows = table.input();
-            if (!rows.isOrdered) {
-                throw new IllegalArgumentException(
-                        "\"" + name + "\" joins a stream with a table that has no timestamps, so"
-                                + " its results would depend on which is read first: assign timestamps to the table's records. For"
-                                + " a finite table that is to be loaded first, use assignTimestamps(row -> 0).inOrder()");
-            }
-            return process(name, Declaration.of("stream-table join"), rows, new StreamTableJoin<>(function));
-        }
-
-        <O> KeyedStream<K, O> process(String name, Declaration declaration, ProcessFunction<K, T, O> function) {
-            var builder = new ProcessVertexBuilder(name, function).declaredAs(declare("table", declaration));
-            return TimeOrdered.add(builder.ordered(isOrdered), List.of(records));
-        }
-
-        <R, O> KeyedStream<K, O> process(
-                String name, Declaration declaration, Input<K, R> right, CoProcessFunction<K, T, R, O> function) {
-            var builder = new ProcessVertexBuilder(name, function)
-                    .declaredAs(right.declare("right table", declare("left table", declaration)));
-            return TimeOrdered.add(builder.ordered(isOrdered || right.isOrdered), List.of(records, right.records));
-        }
-
-        private Declaration declare(String role, Declaration declaration) {
-            return table.map(name -> declaration.derivedFrom(role, name)).orElse(declaration);
-        }
-
-        ValueCopier copier() {
-            var copier = new ValueCopier();
-            records.graph().whenTypesAreKnown(copier::useTypes);
-            return copier;
+            return rows.toTable(name, declaration, new Ranking<G, V>(limit, score, isHighestFirst));
         }
     }
 }

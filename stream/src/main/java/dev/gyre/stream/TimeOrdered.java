@@ -4,6 +4,7 @@ import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.BroadcastFunction;
 import dev.gyre.stream.api.CoProcessFunction;
 import dev.gyre.stream.api.ProcessFunction;
+import dev.gyre.stream.api.Retention;
 import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.ProcessVertexBuilder;
 import dev.gyre.stream.graph.TimeOperators;
@@ -42,15 +43,18 @@ public final class TimeOrdered<K, T> {
     private final KeyedStream<K, T> stream;
     private final ProcessDefinition.Input settings;
     private final Optional<Consumer<KeyedStream<K, T>>> lateHandler;
+    private final Optional<Retention> retention;
 
     TimeOrdered(KeyedStream<K, T> stream, Optional<Comparator<?>> tieBreak) {
-        this(stream, new ProcessDefinition.Input(tieBreak, Late.DROP), Optional.empty());
+        this(stream, new ProcessDefinition.Input(tieBreak, Late.DROP), Optional.empty(), Optional.empty());
     }
 
     private TimeOrdered(
             KeyedStream<K, T> stream,
             ProcessDefinition.Input settings,
-            Optional<Consumer<KeyedStream<K, T>>> lateHandler) {
+            Optional<Consumer<KeyedStream<K, T>>> lateHandler,
+            Optional<Retention> retention) {
+        this.retention = retention;
         this.stream = stream;
         this.settings = settings;
         this.lateHandler = lateHandler;
@@ -63,8 +67,7 @@ public final class TimeOrdered<K, T> {
      *     adding a sink
      */
     public TimeOrdered<K, T> lateTo(Consumer<KeyedStream<K, T>> handler) {
-        var diverting = new ProcessDefinition.Input(settings.tieBreak(), Late.DIVERT);
-        return new TimeOrdered<>(stream, diverting, Optional.of(handler));
+        return new TimeOrdered<>(stream, settings.withLate(Late.DIVERT), Optional.of(handler), retention);
     }
 
     /**
@@ -72,11 +75,20 @@ public final class TimeOrdered<K, T> {
      * context.watermark()}. They are still counted as late.
      *
      * <p>If all inputs of a function do this, their waiting records are also released when they become
-     * {@linkplain Timestamps#idleAfter idle}. Earlier records that follow are then late.
+     * {@linkplain Timestamps#idleAfter idle}. Earlier records of the same key that follow are then late.
      */
     public TimeOrdered<K, T> deliverLate() {
-        var delivering = new ProcessDefinition.Input(settings.tieBreak(), Late.DELIVER);
-        return new TimeOrdered<>(stream, delivering, Optional.empty());
+        return new TimeOrdered<>(stream, settings.withLate(Late.DELIVER), Optional.empty(), retention);
+    }
+
+    /**
+     * Returns {@link KeyedStream#withRetention} with this tie-break and treatment of late records. A late record whose
+     * time to live is already over is dropped.
+     *
+     * @since 0.3.0
+     */
+    public TimeOrdered<K, T> withRetention(Retention timeToLive) {
+        return new TimeOrdered<>(stream, settings, lateHandler, Optional.of(timeToLive));
     }
 
     /**
@@ -121,8 +133,11 @@ public final class TimeOrdered<K, T> {
     }
 
     <O> KeyedStream<K, O> process(String name, Broadcast<?, ?> broadcast, Object function, boolean needsOrder) {
+        requireNoRetention(name);
         var input = stream.processInput(2);
-        var all = broadcast.definition().addReader(stream.graph(), name, function, input, settings, needsOrder);
+        var all = broadcast
+                .definition()
+                .addReader(stream.graph(), name, function, input, settings, stream.errors(), needsOrder);
         divertLate(all, 0);
         return stream.derive(lateHandler.isEmpty() ? all : TimeOperators.onTime(stream.graph(), all));
     }
@@ -134,30 +149,39 @@ public final class TimeOrdered<K, T> {
 
     /** Returns {@link KeyedStream#asTable(String, Function)} with the settings of {@link #asTable(String)}. */
     public <V> Table<K, V> asTable(String name, Function<? super T, Optional<V>> toRow) {
-        return new Table.Input<>(this).asTable(name, toRow);
+        return new TableInput<>(this).asTable(name, toRow);
     }
 
     /** Returns {@link KeyedStream#aggregate} with this tie-break. Late records count unless they are diverted. */
     public <A, R> Table<K, R> aggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new Table.Input<>(this).aggregate(name, aggregate);
+        return new TableInput<>(this).aggregate(name, aggregate);
+    }
+
+    /**
+     * Returns {@link KeyedStream#finalAggregate} with this tie-break. Late records count unless they are diverted.
+     *
+     * @since 0.3.0
+     */
+    public <A, R> KeyedStream<K, R> finalAggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
+        return new TableInput<>(this).finalAggregate(name, aggregate);
     }
 
     /**
      * Returns {@link KeyedStream#deduplicate(String)} with this tie-break. Late records count unless they are diverted.
      */
     public KeyedStream<K, T> deduplicate(String name) {
-        return new Table.Input<>(this).deduplicate(name, Optional.empty());
+        return new TableInput<>(this).deduplicate(name, Optional.empty());
     }
 
     /** Returns {@link KeyedStream#deduplicate(String, Duration)} with the settings of {@link #deduplicate(String)}. */
     public KeyedStream<K, T> deduplicate(String name, Duration timeToLive) {
-        return new Table.Input<>(this).deduplicate(name, Optional.of(timeToLive));
+        return new TableInput<>(this).deduplicate(name, Optional.of(timeToLive));
     }
 
     /** Returns {@link KeyedStream#countWindow} with this tie-break. Late records count unless they are diverted. */
     public <A, R> KeyedStream<K, R> countWindow(
             String name, int size, int slide, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new Table.Input<>(this).countWindow(name, size, slide, aggregate);
+        return new TableInput<>(this).countWindow(name, size, slide, aggregate);
     }
 
     /**
@@ -166,18 +190,42 @@ public final class TimeOrdered<K, T> {
      */
     public <V, R> KeyedStream<K, R> join(
             String name, Table<K, V> table, BiFunction<? super T, ? super V, ? extends R> function) {
-        return new Table.Input<>(this).join(name, table, function);
+        return new TableInput<>(this).join(name, table, function);
     }
 
     /** Returns {@link KeyedStream#leftJoin} with this tie-break. Late records are joined unless they are diverted. */
     public <V, R> KeyedStream<K, R> leftJoin(
             String name, Table<K, V> table, BiFunction<? super T, Optional<V>, ? extends R> function) {
-        return new Table.Input<>(this).leftJoin(name, table, function);
+        return new TableInput<>(this).leftJoin(name, table, function);
     }
 
     /** Returns this input with late records delivered, unless they are diverted. */
     TimeOrdered<K, T> withoutDropping() {
         return lateHandler.isPresent() ? this : deliverLate();
+    }
+
+    /** Returns this input for the changes of a table, which {@code onError} cannot skip. */
+    TimeOrdered<K, T> neverSkipped() {
+        return new TimeOrdered<>(
+                stream, settings.withFailures(ProcessDefinition.Failures.NEVER_SKIP), lateHandler, retention);
+    }
+
+    Optional<Retention> retention() {
+        return retention;
+    }
+
+    /** Returns this input for a function that has taken over its retention. */
+    TimeOrdered<K, T> withoutRetention() {
+        return new TimeOrdered<>(stream, settings, lateHandler, Optional.empty());
+    }
+
+    private void requireNoRetention(String name) {
+        if (retention.isPresent()) {
+            throw new IllegalArgumentException(
+                    "\"" + name + "\" cannot follow withRetention(…), which applies to asTable,"
+                            + " aggregate and countWindow: give the retention to the table of a join, pass a time to live to"
+                            + " deduplicate, or use StateSpec.withTimeToLive in a process function");
+        }
     }
 
     Graph graph() {
@@ -187,12 +235,8 @@ public final class TimeOrdered<K, T> {
     /** Adds an operator with one or two inputs, and connects their handlers of late records. */
     static <K, O> KeyedStream<K, O> add(ProcessVertexBuilder builder, List<TimeOrdered<K, ?>> inputs) {
         for (var input : inputs) {
-            var stream = input.stream;
-            if (builder.supportsOnError(inputs.size())) {
-                builder.onError(stream.errors()).input(stream.partitioned(), input.settings);
-            } else {
-                builder.input(stream.processInput(inputs.size()), input.settings);
-            }
+            input.requireNoRetention(builder.name());
+            builder.input(input.stream.processInput(inputs.size()), input.settings, input.stream.errors());
         }
         var left = inputs.getFirst().stream;
         var all = builder.addTo(left.graph());

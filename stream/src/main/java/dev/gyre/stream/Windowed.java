@@ -3,6 +3,7 @@ package dev.gyre.stream;
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.Retention;
 import dev.gyre.stream.api.Spans;
 import dev.gyre.stream.api.SubKey;
 import dev.gyre.stream.api.Trigger;
@@ -14,6 +15,7 @@ import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.graph.WindowDeclarations;
 import dev.gyre.stream.manifest.Declaration;
+import dev.gyre.stream.process.SilentChange;
 import dev.gyre.stream.table.TriggeredWindows;
 import dev.gyre.stream.table.WindowLayout;
 import dev.gyre.stream.window.Aggregates;
@@ -57,6 +59,7 @@ public final class Windowed<K, T> {
     private final long latenessNanos;
     private final Optional<Consumer<KeyedStream<K, T>>> lateHandler;
     private final boolean isOrderFree;
+    private final Optional<Retention> retention;
 
     /** One kind of window: what its state depends on, its bounds, and the factory of its operator. */
     private record Definition(
@@ -83,7 +86,7 @@ public final class Windowed<K, T> {
     }
 
     private Windowed(KeyedStream<K, T> stream, Definition definition) {
-        this(stream, definition, 0, Optional.empty(), false);
+        this(stream, definition, 0, Optional.empty(), false, Optional.empty());
     }
 
     private Windowed(
@@ -91,7 +94,9 @@ public final class Windowed<K, T> {
             Definition definition,
             long latenessNanos,
             Optional<Consumer<KeyedStream<K, T>>> lateHandler,
-            boolean isOrderFree) {
+            boolean isOrderFree,
+            Optional<Retention> retention) {
+        this.retention = retention;
         this.stream = stream;
         this.definition = definition;
         this.latenessNanos = latenessNanos;
@@ -129,7 +134,7 @@ public final class Windowed<K, T> {
             throw new IllegalArgumentException(
                     "allowedLateness: the lateness must not be negative, but was " + lateness);
         }
-        return new Windowed<>(stream, definition, EventTime.nanos(lateness), lateHandler, isOrderFree);
+        return new Windowed<>(stream, definition, EventTime.nanos(lateness), lateHandler, isOrderFree, retention);
     }
 
     /**
@@ -149,7 +154,7 @@ public final class Windowed<K, T> {
      *     for example by adding a sink
      */
     public Windowed<K, T> lateTo(Consumer<KeyedStream<K, T>> handler) {
-        return new Windowed<>(stream, definition, latenessNanos, Optional.of(handler), isOrderFree);
+        return new Windowed<>(stream, definition, latenessNanos, Optional.of(handler), isOrderFree, retention);
     }
 
     /**
@@ -165,7 +170,24 @@ public final class Windowed<K, T> {
      * {@link #collect} ignores it.
      */
     public Windowed<K, T> inAnyOrder() {
-        return new Windowed<>(stream, definition, latenessNanos, lateHandler, true);
+        return new Windowed<>(stream, definition, latenessNanos, lateHandler, true, retention);
+    }
+
+    /**
+     * Deletes the row of each window from the table of {@link #aggregate(String, Aggregate, Trigger)} when the time to
+     * live has passed after the end of that window. Until then the row can be queried. Without this, the joins, groups and
+     * rankings of such a table keep the rows of all windows.
+     *
+     * <pre>{@code
+     * Table<SubKey<String, Long>, WindowUpdate<Long>> perHour = orders.window(Windows.tumbling(Duration.ofHours(1)))
+     *         .withRetention(Retention.silent(Duration.ofDays(1)))
+     *         .aggregate("orders per hour", Aggregate.count(), Trigger.every(Duration.ofMinutes(1)));
+     * }</pre>
+     *
+     * @since 0.3.0
+     */
+    public Windowed<K, T> withRetention(Retention timeToLive) {
+        return new Windowed<>(stream, definition, latenessNanos, lateHandler, isOrderFree, Optional.of(timeToLive));
     }
 
     /**
@@ -198,8 +220,9 @@ public final class Windowed<K, T> {
     /**
      * Aggregates the records of each key and window, with early results whenever {@code trigger} asks for one. The
      * result is a table with one row for each key and start of a window. Each early result updates that row, and the
-     * last update, when the window closes, is marked as {@linkplain WindowUpdate#isFinal final}. Rows are never
-     * deleted.
+     * last update, when the window closes, is marked as {@linkplain WindowUpdate#isFinal final}. Rows stay
+     * in the table unless they have a {@linkplain #withRetention retention}. The end of the input emits the final results
+     * of the open windows, but a durable job that reads more input goes on updating the same rows.
      *
      * <pre>{@code
      * Table<SubKey<String, Long>, WindowUpdate<Long>> today = orders.window(
@@ -208,13 +231,14 @@ public final class Windowed<K, T> {
      * }</pre>
      *
      * <p>Records wait for the watermark and are added in time order, so early results do not depend on how the input
-     * interleaves, except for the order of equal timestamps. {@link Aggregate#merge} is never called. A record that the
+     * interleaves, except for the order of equal timestamps. {@link Aggregate#merge} is called only if a record bridges
+     * two sessions after the input was idle or had ended. A record that the
      * watermark has passed is counted as late. It is still added to those of its windows that are open, unless
      * {@link #lateTo} diverts it, but it cannot start a session or move the start of one.
      *
      * @param name the name of the state; unique in the job
      * @param <R> the type of the result, which the job must be able to serialize
-     * @throws IllegalArgumentException after {@link #allowedLateness} or {@link KeyedStream#onError()}, and in the
+     * @throws IllegalArgumentException after {@link #allowedLateness}, and in the
      *     cases of {@link #aggregate(String, Aggregate)}
      */
     public <A, R> Table<SubKey<K, Long>, WindowUpdate<R>> aggregate(
@@ -225,13 +249,17 @@ public final class Windowed<K, T> {
                             + " result for a window is final: wait longer with maxOutOfOrderness(…) instead");
         }
         stream.graph().registerType(TriggeredWindows.OpenWindow.class);
-        var input = new Table.Input<>(lateHandler.map(stream.byTime()::lateTo).orElseGet(stream::byTime));
-        KeyedStream<K, Change<WindowUpdate<R>>> updates = input.process(
-                name,
-                WindowDeclarations.withTrigger(definition.declaration),
-                new TriggeredWindows<K, T, A, R>(definition.layout, aggregate, trigger, input.copier()));
+        var input = new TableInput<>(lateHandler.map(stream.byTime()::lateTo).orElseGet(stream::byTime));
+        var function =
+                new TriggeredWindows<K, T, A, R>(definition.layout, aggregate, trigger, retention, input.copier());
+        var declaration = TableInput.declare(retention, WindowDeclarations.withTrigger(definition.declaration));
+        KeyedStream<K, ?> updates = input.process(name, declaration, function);
         return new Table<>(
-                name, updates.keyLocal("window", change -> change.row().start()));
+                name,
+                updates.keyLocal(
+                        "window",
+                        update -> ((WindowUpdate<?>) ((Change<?>) SilentChange.unwrap(update)).row()).start()),
+                retention.filter(Retention::isSilent).isPresent());
     }
 
     /** Adds a built-in aggregation, whose accumulators no other built-in one could continue. */
@@ -241,6 +269,11 @@ public final class Windowed<K, T> {
 
     private <R> KeyedStream<K, WindowResult<R>> aggregate(
             String name, Aggregate<?, ?, ?> aggregate, Declaration declaration) {
+        if (retention.isPresent()) {
+            throw new IllegalArgumentException(
+                    "\"" + name + "\" has a retention but no trigger, so its results are a"
+                            + " stream and not rows that could expire: pass a trigger to aggregate(…), or remove withRetention(…)");
+        }
         Aggregate<?, ?, ?> guarded = stream.errors().wrap(aggregate, Aggregates::guarded);
         var readers = new ResultReaders(stream.graph());
         var settings =

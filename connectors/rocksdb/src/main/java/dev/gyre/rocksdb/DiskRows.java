@@ -142,6 +142,11 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
         return row;
     }
 
+    /** Writes all changes to the database. A subclass that holds some back adds them first. */
+    void writeBack() {
+        cache.writeBack();
+    }
+
     final @Nullable R current() {
         return current;
     }
@@ -192,7 +197,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
 
     /** Visits the key and the stored value of each row. The visitor may change the state, and does not see that. */
     final void scan(BiConsumer<Object, byte[]> visitor) {
-        cache.writeBack();
+        writeBack();
         try (var view = database.newView()) {
             view.scan(range, (key, value) -> visitor.accept(codec.decode(key, Database.RANGE_BYTES), value));
         }
@@ -228,7 +233,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
 
     /** Reports the types of the keys. A listener sees only two keys, but a misplaced one if there is any. */
     public final void observeKeyTypes(ObservedTypes keys) {
-        cache.writeBack();
+        writeBack();
         keys.addAll(codec.keyTypes);
         if (lowestKey != null && highestKey != null) {
             keys.observe(lowestKey);
@@ -253,7 +258,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
         if (out.isForHeapEstimate()) {
             return;
         }
-        cache.writeBack();
+        writeBack();
         var view = new Frozen(null);
         if (cache.freezing != null) {
             cache.freezing.insert(view);
@@ -268,7 +273,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
 
     @Override
     public final boolean hasFewChanges() {
-        cache.writeBack();
+        writeBack();
         return log != null && log.bytes() < storedBytes;
     }
 
@@ -279,7 +284,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
 
     @Override
     public final void writeChanges(ValueWriter out) {
-        cache.writeBack();
+        writeBack();
         writeLog(Optional.ofNullable(log).orElseThrow(), out);
     }
 
@@ -316,7 +321,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState, IncrementalStat
     @Override
     public final void resetChanges() {
         dropLog();
-        cache.writeBack();
+        writeBack();
         log = new ChangeLog(database);
         hasChanged = false;
     }

@@ -2,6 +2,7 @@ package dev.gyre.rocksdb;
 
 import static dev.gyre.stream.state.StoreSection.code;
 
+import dev.gyre.core.Timer;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.ValueReader;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * {@link DiskTimers}.
  *
  * <p>A value is serialized and logged when its row is written back. A map entry or a timer is serialized and logged when it
- * is put, which keeps those updates in order however their pages are evicted.
+ * is put, which keeps those updates in order however their pages are evicted. Only repeated puts of a large entry are {@linkplain DeferredPuts deferred}.
  */
 final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore {
     private static final Object NO_KEY = new Object();
@@ -39,6 +40,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
     private final StoreLayout layout;
     private final StoreUpdates observer;
     private final Pages pages;
+    private final DeferredPuts deferred = new DeferredPuts();
     /** By column, the timers; null for a value or map column. */
     private final @Nullable DiskTimers[] timers;
 
@@ -297,6 +299,9 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
 
     @Override
     public void clear(int column) {
+        if (layout.columns().get(column).shape() == StoreLayout.Shape.MAP) {
+            applyDeferred();
+        }
         var state = state();
         var cleared = state.columns[column];
         if (cleared == null) {
@@ -332,7 +337,16 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
             case PagedMap map -> map.get(sortKey);
             case null, default -> null;
         };
-        return cell == null ? null : cell.value(codec);
+        return cell == null ? null : valueOf(column, cell);
+    }
+
+    private Object valueOf(int column, Cell cell) {
+        var newer = deferred.isEmpty() ? null : deferred.get(addressOf(column, cell.sortKey));
+        return newer != null ? newer : Objects.requireNonNull(cell.value(codec));
+    }
+
+    private DeferredPuts.Address addressOf(int column, Object sortKey) {
+        return new DeferredPuts.Address(key, hash, column, sortKey);
     }
 
     @Override
@@ -352,11 +366,44 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
             case PagedMap map -> map.seek(from, isAscending, isInclusive);
             case null, default -> null;
         };
-        return cell == null ? null : Map.entry(cell.sortKey, Objects.requireNonNull(cell.value(codec)));
+        return cell == null ? null : Map.entry(cell.sortKey, valueOf(column, cell));
     }
 
     @Override
     public void put(int column, Object sortKey, Object value) {
+        if (!deferred.isEmpty() && deferred.defer(addressOf(column, sortKey), value)) {
+            noteChange(key, hash);
+            return;
+        }
+        if (deferred.heapBytes() > cache.bytes()) { // so the cache has evicted some of them
+            applyDeferred();
+        }
+        int bytes = putNow(column, sortKey, value);
+        if (DeferredPuts.isLarge(bytes)) {
+            deferred.serialized(addressOf(column, sortKey), bytes);
+        }
+    }
+
+    @Override
+    void writeBack() {
+        applyDeferred();
+        super.writeBack();
+    }
+
+    private void applyDeferred() {
+        if (!deferred.isEmpty()) {
+            var selectedKey = key;
+            int selectedHash = hash;
+            deferred.drain().forEach((address, value) -> {
+                select(address.key(), address.hash());
+                putNow(address.column(), address.sortKey(), value);
+            });
+            select(selectedKey, selectedHash);
+        }
+    }
+
+    /** Serializes and stores an entry, and returns its size. */
+    private int putNow(int column, Object sortKey, Object value) {
         var state = state();
         if (state.columns[column] == null) {
             SortKeys.compare(sortKey, sortKey); // rejects a type without an order, as any later entry would
@@ -377,6 +424,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
         observer.put(column, sortKey, value);
         logNow(state, () -> bytes);
         changed(state);
+        return bytes.length;
     }
 
     private void putInRow(State state, int column, Cell cell) {
@@ -393,6 +441,9 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
 
     @Override
     public void remove(int column, Object sortKey) {
+        if (!deferred.isEmpty()) {
+            deferred.forget(addressOf(column, sortKey));
+        }
         var state = state();
         boolean wasThere = switch (state.columns[column]) {
             case Cells map -> map.remove(sortKey);
@@ -514,6 +565,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
     @Override
     public void discard() {
         selected = null;
+        deferred.drain();
         pages.discard();
         super.discard();
     }

@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -315,36 +316,49 @@ public final class JobCommand {
 
     @Command(
             name = "query",
-            description = "Shows the state of a key in the last committed snapshot. The program must have declared the"
-                    + " operator queryable.",
+            description =
+                    "Shows the state of a key, or of a range of keys, in the last committed snapshot. The program must have declared the"
+                            + " operator queryable.",
             sortOptions = false,
             mixinStandardHelpOptions = true,
             footer = {
                 "",
                 "Examples:",
                 "  job query total alice",
-                "  job query carts '{\"shop\":7,\"user\":\"bob\"}' --state items --entry apple"
+                "  job query carts '{\"shop\":7,\"user\":\"bob\"}' --state items --entry apple",
+                "  job query total --from a --before n --limit 20"
             })
     int query(
             @Parameters(index = "0", paramLabel = "OPERATOR", description = "The name of the operator.")
                     String operator,
             @Parameters(
                             index = "1",
+                            arity = "0..1",
                             paramLabel = "KEY",
                             description = "The key: plain text, or JSON for a record or a list.")
-                    String stateKey,
+                    @Nullable String stateKey,
             @Option(
                             names = "--state",
                             paramLabel = "NAME",
                             description = "The state, if a process function has several.")
                     @Nullable String state,
             @Option(names = "--entry", paramLabel = "KEY", description = "Show only this entry of a map state.")
-                    @Nullable String entry)
+                    @Nullable String entry,
+            @Mixin RangeOptions rangeOptions)
             throws NoAnswer, InterruptedException {
         var client = client();
         JobClient.Reply reply;
         try {
-            reply = client.askQuery(operator, stateKey, Optional.ofNullable(state), Optional.ofNullable(entry));
+            var range = rangeOptions.asKey();
+            if (range.isPresent() ? entry != null : stateKey == null) {
+                throw new UsageError("query: name a KEY, or a range such as --limit 20. A range after a KEY selects"
+                        + " entries of its map state, and cannot be combined with --entry");
+            }
+            var entries = stateKey == null
+                    ? Optional.<String>empty()
+                    : Optional.ofNullable(entry).or(() -> range);
+            reply = client.askQuery(
+                    operator, stateKey == null ? range.orElseThrow() : stateKey, Optional.ofNullable(state), entries);
         } catch (IllegalArgumentException e) {
             throw new UsageError("query: " + e.getMessage());
         }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.api;
 
+import dev.gyre.core.Internal;
 import java.util.Optional;
 
 /**
@@ -11,6 +12,7 @@ public final class OperatorFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String operator;
+    private final boolean isSkippable;
 
     @SuppressWarnings("serial") // this exception is never serialized
     private final Optional<String> record;
@@ -24,12 +26,33 @@ public final class OperatorFailure extends RuntimeException {
      * @param cause the exception that was thrown
      */
     public OperatorFailure(String operator, Optional<String> record, Throwable cause) {
+        this(operator, record, cause, record.isPresent());
+    }
+
+    /**
+     * Internal. Creates a failure that says whether {@code onError} could skip its record.
+     *
+     * @hidden
+     */
+    @Internal
+    public OperatorFailure(String operator, Optional<String> record, Throwable cause, boolean isSkippable) {
         super(
                 "\"" + operator + "\" has failed"
                         + record.map(text -> " at record \"" + text + "\"").orElse("") + ": " + cause,
                 cause);
         this.operator = operator;
         this.record = record;
+        this.isSkippable = isSkippable;
+    }
+
+    /**
+     * Internal. Returns whether {@code onError} could skip the record.
+     *
+     * @hidden
+     */
+    @Internal
+    public boolean isSkippable() {
+        return isSkippable;
     }
 
     /** Returns the name of the operator, source or sink that failed. */

@@ -113,7 +113,8 @@ public final class RestoredState {
      */
     private void addWatermark(String stage, long watermark) {
         if (watermark != Operator.NO_TIME && watermark != Long.MAX_VALUE) {
-            watermarks.merge(stage, watermark, stage.equals(ARRIVAL_TIME) ? Math::max : Math::min);
+            // Workers differ only if one has stopped waiting for an idle input. Its keys must not go back in time.
+            watermarks.merge(stage, watermark, Math::max);
         }
     }
 

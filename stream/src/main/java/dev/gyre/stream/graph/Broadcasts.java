@@ -2,13 +2,14 @@ package dev.gyre.stream.graph;
 
 import dev.gyre.stream.api.BroadcastFunction;
 import dev.gyre.stream.manifest.Declaration;
-import dev.gyre.stream.operator.BroadcastGate;
 import dev.gyre.stream.operator.BroadcastMode;
 import dev.gyre.stream.operator.BroadcastReader;
 import dev.gyre.stream.operator.BroadcastReplica;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.process.BroadcastGate;
 import dev.gyre.stream.process.ProcessDefinition;
 import dev.gyre.stream.process.ProcessOperator;
+import dev.gyre.stream.state.TypeCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -31,7 +32,8 @@ public record Broadcasts(String name, Vertex updates, Predicate<?> isRemoval, bo
     private static final BroadcastFunction<?, ?, ?, ?, ?> NO_FUNCTION = (record, map, context) -> {};
 
     /** The factory of a {@link BroadcastReplica}, whose next operator runs a {@link BroadcastReader}. */
-    record Ports(String name, BroadcastMode mode, FunctionCopies isRemoval) implements Vertex.PortsFactory {
+    record Ports(String name, BroadcastMode mode, FunctionCopies isRemoval, Predicate<String> mayMixTypes)
+            implements Vertex.PortsFactory {
         @Override
         @SuppressWarnings("unchecked") // the typed streams guarantee that the records fit
         public List<Operator> create(Vertex.Site site, Operator next) {
@@ -39,7 +41,7 @@ public record Broadcasts(String name, Vertex updates, Predicate<?> isRemoval, bo
             var reader = (next instanceof BroadcastGate gate ? gate.guarded() : next) instanceof ProcessOperator process
                     ? (BroadcastReader) process.function()
                     : new BroadcastReader(NO_FUNCTION, mode); // a diagram creates each operator on its own
-            var replica = new BroadcastReplica(name, site.groups(), reader, removes, next);
+            var replica = new BroadcastReplica(name, site.groups(), reader, removes, mayMixTypes, next);
             return List.of(replica, replica.updateInput());
         }
     }
@@ -85,27 +87,32 @@ public record Broadcasts(String name, Vertex updates, Predicate<?> isRemoval, bo
             Object function,
             Vertex records,
             ProcessDefinition.Input settings,
+            FailedRecordPolicy errors,
             boolean needsOrder) {
         var mode = modeFor(records, needsOrder);
         var stateName = name + " for " + reader;
-        graph.declare(stateName, Declaration.of("broadcast state").free("mode", mode));
-        var ports = new Ports(stateName, mode, FunctionCopies.of(isRemoval));
+        graph.declare(stateName, Declaration.BROADCAST.copyOf(name).free("mode", mode));
+        var ports = new Ports(
+                stateName, mode, FunctionCopies.of(isRemoval), graph.acceptedValues(stateName, TypeCheck.ROW_TYPE));
         var replica = graph.join(stateName, ports, records, updates);
         boolean isOrdered = needsOrder || mode == BroadcastMode.BY_TIME;
         var input = awaitsEnd && !isOrdered ? addGate(graph, "input of " + reader, replica) : replica;
-        var operators = new ProcessVertexBuilder(reader, new BroadcastReader(function, mode))
-                .input(input, settings)
-                .ordered(isOrdered)
-                .perWorker(graph);
+        var builder = new ProcessVertexBuilder(reader, new BroadcastReader(function, mode))
+                .input(input, settings, errors)
+                .ordered(isOrdered);
+        var operators = builder.perWorker(graph);
         var functions = FunctionCopies.of(function);
         Vertex.OperatorFactory factory = (site, next) ->
                 operators.create(new BroadcastReader(functions.forWorker(site.worker()), mode), site, next);
-        return graph.stateful(reader, factory, input);
+        return builder.withoutFailures(graph, graph.stateful(reader, factory, input));
     }
 
     private static Vertex addGate(Graph graph, String name, Vertex input) {
         graph.declare(name, Declaration.of("records that wait for a broadcast"));
-        return graph.stateful(name, (site, next) -> new BroadcastGate(name, site.groups(), next), input);
+        return graph.stateful(
+                name,
+                (site, next) -> new BroadcastGate(name, site.groups(), site.backend(), site.types(), next),
+                input);
     }
 
     private BroadcastMode modeFor(Vertex records, boolean needsOrder) {

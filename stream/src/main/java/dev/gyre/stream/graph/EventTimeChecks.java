@@ -1,5 +1,6 @@
 package dev.gyre.stream.graph;
 
+import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.operator.ArrivalStamper;
 import dev.gyre.stream.operator.BroadcastMode;
 import dev.gyre.stream.operator.Operator;
@@ -8,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Checks, made while a job is built, that operators which depend on watermarks will receive them. */
 public final class EventTimeChecks {
@@ -98,6 +100,25 @@ public final class EventTimeChecks {
         var upstream = new LinkedHashSet<Vertex>();
         addUpstream(vertex, upstream);
         return upstream.stream().filter(EventTimeChecks::isGenerator).toList();
+    }
+
+    /**
+     * Returns how far a record of {@code inputs} may be ahead of the watermark without being a jump, in nanoseconds. That
+     * is the greatest allowed disorder of the sources, plus the least of their limits for jumps.
+     */
+    static long maxLead(List<Vertex> inputs) {
+        long disorder = 0;
+        long jump = Long.MAX_VALUE;
+        for (var input : inputs) {
+            for (var vertex : Stream.concat(Stream.of(input), generatorsBefore(input).stream())
+                    .toList()) {
+                if (vertex.part() instanceof Vertex.Part.Applies(WatermarkFactory factory)) {
+                    disorder = Math.max(disorder, factory.bounds.outOfOrderness());
+                    jump = Math.min(jump, factory.bounds.future().maxJump());
+                }
+            }
+        }
+        return EventTime.plus(EventTime.plus(disorder, jump), 1);
     }
 
     private static void addUpstream(Vertex vertex, Set<Vertex> upstream) {

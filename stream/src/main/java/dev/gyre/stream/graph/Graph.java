@@ -18,6 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -86,6 +87,11 @@ public final class Graph {
     /** Allows state that was stored while a property of {@code name} had the value {@code stored} to be restored. */
     public void acceptChange(String name, String property, String stored) {
         program.accept(new Program.AcceptedChange(name, property, stored));
+    }
+
+    /** Returns a test for the stored values of a property whose change is accepted. It is valid once the graph is built. */
+    Predicate<String> acceptedValues(String name, String property) {
+        return stored -> program.accepts(new Program.AcceptedChange(name, property, stored));
     }
 
     /**

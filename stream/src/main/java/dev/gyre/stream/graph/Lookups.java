@@ -1,6 +1,6 @@
 package dev.gyre.stream.graph;
 
-import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.AsyncOptions;
 import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.operator.AsyncLookup;
 import dev.gyre.stream.operator.Lane;
@@ -12,10 +12,9 @@ import java.util.function.Function;
 /**
  * The vertices of one {@code mapAsync}: an exchange, the lookup, and another exchange.
  *
- * @param maxCalls the most calls of one worker that may await their answers
  * @param errors what happens to records whose calls fail or time out
  */
-public record Lookups(String name, int maxCalls, Duration timeout, Function<?, ?> function, FailedRecordPolicy errors) {
+public record Lookups(String name, AsyncOptions options, Function<?, ?> function, FailedRecordPolicy errors) {
     /** The factory of an {@link AsyncLookup}. */
     record Factory(AsyncLookup.Settings settings, FunctionCopies functions) implements Vertex.OperatorFactory {
         @Override
@@ -27,18 +26,15 @@ public record Lookups(String name, int maxCalls, Duration timeout, Function<?, ?
     }
 
     /**
-     * Checks the settings.
+     * Returns the options of the lookup {@code name}.
      *
      * @throws IllegalArgumentException if {@code maxCalls} or {@code timeout} is not positive
      */
-    public Lookups {
-        if (maxCalls < 1) {
-            throw new IllegalArgumentException(
-                    "mapAsync \"" + name + "\": the number of calls must be at least 1, but was " + maxCalls);
-        }
-        if (!timeout.isPositive()) {
-            throw new IllegalArgumentException(
-                    "mapAsync \"" + name + "\": the timeout must be positive, but was " + timeout);
+    public static AsyncOptions options(String name, int maxCalls, Duration timeout) {
+        try {
+            return AsyncOptions.of(maxCalls, timeout);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("mapAsync \"" + name + "\": " + e.getMessage(), e);
         }
     }
 
@@ -68,9 +64,9 @@ public record Lookups(String name, int maxCalls, Duration timeout, Function<?, ?
                                 "order",
                                 order,
                                 "the stored records would lack their keys, or be in the wrong key groups")
-                        .free("calls", maxCalls)
-                        .free("timeout", timeout));
-        var settings = new AsyncLookup.Settings(name, maxCalls, EventTime.nanos(timeout), errors.skips());
+                        .free("calls", options.maxCalls())
+                        .free("timeout", options.timeout()));
+        var settings = new AsyncLookup.Settings(name, options, errors.skips());
         var factory = new Factory(settings, FunctionCopies.of(function));
         var lookup = graph.stateful(name, factory, graph.exchange("calls of " + name, input));
         return errors.guardJoin(graph, name, graph.exchange("results of " + name, lookup));

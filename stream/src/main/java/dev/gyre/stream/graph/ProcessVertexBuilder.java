@@ -7,12 +7,16 @@ import dev.gyre.stream.api.KeyedProcess;
 import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.SpecialisedClass;
+import dev.gyre.stream.operator.Stateless;
 import dev.gyre.stream.process.FunctionCalls;
 import dev.gyre.stream.process.GuardedCalls;
 import dev.gyre.stream.process.ProcessDefinition;
 import dev.gyre.stream.process.ProcessOperator;
+import dev.gyre.stream.process.SilentChange;
+import dev.gyre.stream.state.TypeCheck;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** Adds the operator for a process function to a graph, and declares what its state depends on. */
 public final class ProcessVertexBuilder {
@@ -20,8 +24,9 @@ public final class ProcessVertexBuilder {
     private final KeyedProcess<?, ?> function;
     private final List<Vertex> inputs = new ArrayList<>();
     private final List<ProcessDefinition.Input> settings = new ArrayList<>();
+    private final List<FailedRecordPolicy> errors = new ArrayList<>();
     private boolean isOrdered;
-    private FailedRecordPolicy errors = FailedRecordPolicy.NONE;
+    private boolean passesSilence;
     private boolean allowsIdleTimers = true;
     private Declaration declaration = Declaration.of("process function");
 
@@ -41,10 +46,16 @@ public final class ProcessVertexBuilder {
      * Adds the left input, or after it the right one. An only input must have been partitioned by key already; two inputs
      * are partitioned by the operator.
      */
-    public ProcessVertexBuilder input(Vertex input, ProcessDefinition.Input inputSettings) {
+    public ProcessVertexBuilder input(Vertex input, ProcessDefinition.Input inputSettings, FailedRecordPolicy policy) {
         inputs.add(input);
-        settings.add(inputSettings);
+        settings.add(policy.skips() ? inputSettings.withFailures(ProcessDefinition.Failures.SKIP) : inputSettings);
+        errors.add(policy);
         return this;
+    }
+
+    /** Returns the name of the operator. */
+    public String name() {
+        return name;
     }
 
     /** Sets whether the function gets its records in time order. */
@@ -65,14 +76,9 @@ public final class ProcessVertexBuilder {
         return this;
     }
 
-    /** Returns whether the operator can skip the records for which its function throws. */
-    public boolean supportsOnError(int inputCount) {
-        return inputCount == 1 && !isOrdered;
-    }
-
-    /** Sets what happens to the records for which the function throws, if that is {@linkplain #supportsOnError supported}. */
-    public ProcessVertexBuilder onError(FailedRecordPolicy policy) {
-        errors = policy;
+    /** Sets whether the consequences of a {@link SilentChange} are wrapped too. */
+    public ProcessVertexBuilder passingSilence(boolean passes) {
+        passesSilence = passes;
         return this;
     }
 
@@ -83,20 +89,31 @@ public final class ProcessVertexBuilder {
      * @throws IllegalArgumentException if the operator needs timestamps and an input has none
      */
     public Vertex addTo(Graph graph) {
-        var factory = new SpecialisedFactory(
-                errors.skips() ? GuardedCalls.class : FunctionCalls.class,
-                declare(graph),
-                FunctionCopies.of(function),
-                GROUPS,
-                BACKEND);
+        var factory =
+                new SpecialisedFactory(operatorClass(), declare(graph), FunctionCopies.of(function), GROUPS, BACKEND);
         if (inputs.size() == 1) {
-            return errors.guard(graph, factory, guarded -> graph.stateful(name, guarded, inputs.getFirst()));
+            return withoutFailures(graph, graph.stateful(name, factory, inputs.getFirst()));
         }
         Vertex.PortsFactory ports = (site, next) -> {
             var operator = (ProcessOperator) factory.create(site, next);
             return List.of(operator, operator.rightInput());
         };
-        return graph.join(name, ports, inputs.toArray(Vertex[]::new));
+        return withoutFailures(graph, graph.join(name, ports, inputs.toArray(Vertex[]::new)));
+    }
+
+    private Class<? extends Operator> operatorClass() {
+        return errors.stream().anyMatch(FailedRecordPolicy::skips) ? GuardedCalls.class : FunctionCalls.class;
+    }
+
+    /** Removes the failed records from the output of the operator, and returns the vertex that emits the rest. */
+    Vertex withoutFailures(Graph graph, Vertex output) {
+        var rest = errors.getFirst().guardJoin(graph, name, output);
+        if (errors.size() == 1 || !errors.getLast().skips()) {
+            return rest;
+        }
+        Function<Object, ?> unwrap = GuardedCalls.OfRightInput::unwrap;
+        var unwrapped = graph.stateless("right input", Operators.of(Stateless.Map.class, unwrap), rest);
+        return errors.getLast().guardJoin(graph, name, unwrapped);
     }
 
     /**
@@ -105,14 +122,17 @@ public final class ProcessVertexBuilder {
      */
     public PerWorkerFactory perWorker(Graph graph) {
         var definition = declare(graph);
-        var copy = SpecialisedClass.of(FunctionCalls.class);
+        var copy = SpecialisedClass.of(operatorClass());
         return (own, site, next) ->
                 (ProcessOperator) copy.create(definition, own, site.groups(), site.backend(), site.types(), next);
     }
 
     private ProcessDefinition declare(Graph graph) {
         boolean hasTimestamps = inputs.stream().allMatch(EventTimeChecks::hasTimestamps);
-        var definition = ProcessDefinition.of(name, function, settings, isOrdered, hasTimestamps, allowsIdleTimers);
+        var surroundings = new ProcessDefinition.Surroundings(
+                EventTimeChecks.maxLead(inputs), passesSilence, graph.acceptedValues(name, TypeCheck.ROW_TYPE));
+        var definition = ProcessDefinition.of(
+                name, function, settings, isOrdered, hasTimestamps, allowsIdleTimers, surroundings);
         if (isOrdered || definition.hasExpiringState()) {
             inputs.forEach(input -> EventTimeChecks.requireTimestamps(name, input));
         }

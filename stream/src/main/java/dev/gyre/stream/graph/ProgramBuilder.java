@@ -57,6 +57,10 @@ final class ProgramBuilder {
         accepted.add(change);
     }
 
+    boolean accepts(Program.AcceptedChange change) {
+        return accepted.contains(change);
+    }
+
     /**
      * Returns the program.
      *

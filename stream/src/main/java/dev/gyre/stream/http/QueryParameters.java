@@ -1,6 +1,7 @@
 package dev.gyre.stream.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.stream.query.KeyRange;
 import dev.gyre.stream.query.QueryMessage;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -67,6 +68,19 @@ final class QueryParameters {
             return value(name).map(QueryMessage::parseKey);
         } catch (IllegalArgumentException e) {
             throw new BadRequest(name + ": " + e.getMessage());
+        }
+    }
+
+    /** Returns the range of keys that the parameters describe, if they name a bound or a limit. */
+    Optional<KeyRange> range() throws BadRequest {
+        var settings = new LinkedHashMap<String, JsonNode>();
+        for (var name : List.of("from", "after", "to", "before", "limit")) {
+            key(name).ifPresent(value -> settings.put(name, value));
+        }
+        try {
+            return settings.isEmpty() ? Optional.empty() : Optional.of(KeyRange.of(settings));
+        } catch (IllegalArgumentException e) {
+            throw new BadRequest(String.valueOf(e.getMessage()));
         }
     }
 

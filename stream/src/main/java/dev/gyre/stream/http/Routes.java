@@ -11,6 +11,7 @@ import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.node.MetricsGraph;
+import dev.gyre.stream.query.KeyRange;
 import dev.gyre.stream.query.QueryMessage;
 import java.io.File;
 import java.io.IOException;
@@ -54,7 +55,8 @@ final class Routes implements HttpHandler {
     private static final String WORKERS = "workers";
     private static final String ONTO = "onto";
     private static final String FOLDER = "folder";
-    private static final List<String> QUERY_PARAMETERS = List.of("operator", "key", "state", "entry");
+    private static final List<String> QUERY_PARAMETERS =
+            List.of("operator", "key", "state", "entry", "from", "after", "to", "before", "limit");
     private static final String RESCALE_USAGE = "try POST /rescale?workers=4 or POST /rescale?onto=0,2,5";
 
     private static final Logger log = LoggerFactory.getLogger(Routes.class);
@@ -246,15 +248,21 @@ final class Routes implements HttpHandler {
     private HttpReply query(QueryParameters query) throws BadRequest, InterruptedException {
         var operator = query.value("operator");
         var key = query.key("key");
-        if (operator.isEmpty() || key.isEmpty()) {
-            throw new BadRequest("GET /query: operator and key are required; try GET /query?operator=total&key=alice");
+        var entry = query.key("entry");
+        var range = query.range().map(KeyRange::toJson);
+        if (operator.isEmpty() || (key.isEmpty() && range.isEmpty())) {
+            throw new BadRequest("GET /query: operator and key are required; try GET /query?operator=total&key=alice,"
+                    + " or GET /query?operator=total&limit=10 for a range of keys");
+        }
+        if (entry.isPresent() && range.isPresent()) {
+            throw new BadRequest("GET /query: entry cannot be combined with a range; remove one");
         }
         var request = new QueryMessage.JobQuery(
                 null,
                 operator.get(),
-                key.get(),
+                key.orElseGet(range::orElseThrow),
                 query.value("state").orElse(null),
-                query.key("entry").orElse(null));
+                key.isEmpty() ? null : entry.or(() -> range).orElse(null));
         if (!querySlots.tryAcquire()) {
             return HttpReply.problem(
                     HttpReply.UNAVAILABLE, MAX_QUERIES + " queries are already in progress: retry later");

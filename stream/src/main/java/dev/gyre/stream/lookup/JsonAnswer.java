@@ -32,10 +32,10 @@ final class JsonAnswer extends OutputStream {
             out.close();
             return StateJson.parse(answer.bytes.toByteArray());
         } catch (IOException | IllegalArgumentException e) {
-            var what = "the state of this key in " + Errors.quoted(operator);
+            var what = "the queried state of " + Errors.quoted(operator);
             if (answer.isTooLarge) {
                 throw Errors.impossible(what + " has more than " + QueryMessage.MAX_VALUE_BYTES + " bytes as JSON: "
-                        + (kind == StateSpec.Kind.MAP ? "query one entry, or " : "")
+                        + (kind == StateSpec.Kind.MAP ? "query one entry or a range with a lower limit, or " : "")
                         + "query it in a process that runs the job");
             }
             throw Errors.impossible(what + " has no JSON form: "

@@ -13,13 +13,15 @@ import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.lookup.StateReader.Address;
+import dev.gyre.stream.query.KeyRange;
 import dev.gyre.stream.query.Query;
 import dev.gyre.stream.query.QueryMessage;
 import dev.gyre.stream.query.QueryResult;
 import dev.gyre.stream.snapshot.Background;
 import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.state.GroupState;
-import dev.gyre.stream.state.KeyTypes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -71,6 +73,9 @@ public final class StateQueries {
     /** A key group that would take more than this fraction of the heap is refused, so that no query can fail the job. */
     private static final int HEAP_PER_GROUP = 8;
 
+    /** The most key groups that a range query reads at once. Each step waits for its turn on the node's thread. */
+    private static final int GROUPS_PER_STEP = 64;
+
     private final Plan plan;
     private final Types types;
     private final Supplier<Promise<Optional<Snapshot>>> latest;
@@ -106,9 +111,6 @@ public final class StateQueries {
             return answering.answer(snapshot, given.kind(), state);
         }
     }
-
-    /** An address whose keys have the stored types. */
-    private record Located(Address address, int hash) {}
 
     /**
      * Creates a reader.
@@ -237,46 +239,88 @@ public final class StateQueries {
         if (index.groups().isEmpty()) { // and so there are no types to convert a key to
             return absent.get();
         }
-        return next(inBackground(() -> locate(lookup, index)), located -> {
-            var stored = located.flatMap(found -> index.groupOf(found.hash));
-            if (stored.isEmpty()) {
+        return next(inBackground(() -> lookup.reader.resolve(lookup.given, index.signature())), resolved -> {
+            var address = resolved.orElse(null);
+            if (address != null && address.key() instanceof KeyRange range) {
+                var scan = new Scan<>(lookup, snapshot, index, new RangeResult(range));
+                scan.readNextGroups();
+                return scan.answer;
+            }
+            var stored = resolved.flatMap(found -> index.groupOf(KeyHash.of(found.key())));
+            if (address == null || stored.isEmpty()) {
                 return absent.get();
             }
-            var at = located.orElseThrow();
             return next(
                     group(lookup.reader, stored.get(), snapshot),
                     group -> inBackground(() -> {
                         synchronized (group) {
-                            return lookup.answer(
-                                    snapshot, lookup.reader.read(group, at.address, at.hash, index.watermark()));
+                            return lookup.answer(snapshot, lookup.reader.read(group, address, index.watermark()));
                         }
                     }));
         });
     }
 
-    /** Converts the keys of a query. The result is empty if it asks for an entry of a map that has never had one. */
-    private Optional<Located> locate(Lookup<?> lookup, OperatorIndex index) {
-        var parser = new KeyParser(types);
-        var operator = Errors.quoted(lookup.reader.name());
-        var state = lookup.given.state();
-        var key = parser.parse(lookup.given.key(), KeyTypes.of(index.signature()), operator);
-        var mapKeys = KeyTypes.ofMap(index.signature(), state.name());
-        if (lookup.given.entry().isPresent() && mapKeys.names().isEmpty()) {
-            return Optional.empty();
+    /** A pass over all key groups of an operator, a few at a time. It bypasses the cache, which it would only flush. */
+    private final class Scan<R> {
+        final Promise<R> answer = new Promise<>();
+        private final Lookup<R> lookup;
+        private final long snapshot;
+        private final long watermark;
+        private final ArrayDeque<OperatorIndex.StoredGroup> unread;
+        private final RangeResult result;
+
+        Scan(Lookup<R> lookup, long snapshot, OperatorIndex index, RangeResult result) {
+            this.lookup = lookup;
+            this.snapshot = snapshot;
+            this.watermark = index.watermark();
+            this.unread = new ArrayDeque<>(index.groups().values());
+            this.result = result;
         }
-        var entry = lookup.given
-                .entry()
-                .map(given ->
-                        parser.parse(given, mapKeys, "the map " + Errors.quoted(state.name()) + " of " + operator));
-        return Optional.of(new Located(new Address(state, key, entry), KeyHash.of(key)));
+
+        void readNextGroups() {
+            if (unread.isEmpty()) {
+                inBackground(() -> lookup.answer(snapshot, result.entries())).whenDone(answer::complete);
+                return;
+            }
+            var groups = new ArrayList<OperatorIndex.StoredGroup>();
+            long bytes = 0;
+            while (!unread.isEmpty() && groups.size() < GROUPS_PER_STEP) {
+                bytes += GroupCache.heapBytes(unread.element().chain());
+                if (bytes > maxGroupBytes && !groups.isEmpty()) {
+                    break;
+                }
+                groups.add(unread.remove());
+            }
+            long firstBytes = GroupCache.heapBytes(groups.getFirst().chain());
+            Promise<RangeResult> step =
+                    firstBytes > maxGroupBytes ? tooLarge(lookup.reader, firstBytes) : loads.run(() -> scan(groups));
+            step.whenDone(outcome -> Outcomes.error(outcome)
+                    .ifPresentOrElse(error -> answer.complete(new Outcome.Failed<>(error)), this::readNextGroups));
+        }
+
+        private Promise<RangeResult> scan(List<OperatorIndex.StoredGroup> groups) {
+            var reads = groups.stream().map(group -> all(group.read())).toList();
+            return next(
+                    fromStore(all(reads), snapshot),
+                    stored -> inBackground(() -> {
+                        for (var sections : stored) {
+                            var group = decode(lookup.reader, sections, snapshot);
+                            lookup.reader.scan(group, lookup.given.state(), watermark, result);
+                        }
+                        return result;
+                    }));
+        }
+    }
+
+    private <T> Promise<T> tooLarge(StateReader reader, long bytes) {
+        return failed(Errors.impossible("a key group of " + Errors.quoted(reader.name()) + " would take about " + bytes
+                + " bytes of the heap, but a query may take only " + maxGroupBytes + ": give this node a larger heap"));
     }
 
     private Promise<GroupState> group(StateReader reader, OperatorIndex.StoredGroup stored, long snapshot) {
         long bytes = GroupCache.heapBytes(stored.chain());
         if (bytes > maxGroupBytes) {
-            return failed(Errors.impossible("the key group of this key in " + Errors.quoted(reader.name())
-                    + " would take about " + bytes + " bytes of the heap, but a query may take only " + maxGroupBytes
-                    + ": give this node a larger heap"));
+            return tooLarge(reader, bytes);
         }
         Supplier<Promise<GroupState>> load = () -> next(
                 fromStore(all(stored.read()), snapshot),

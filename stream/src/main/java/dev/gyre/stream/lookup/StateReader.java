@@ -1,37 +1,58 @@
 package dev.gyre.stream.lookup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.stream.api.StateSpec;
+import dev.gyre.stream.api.SubKey;
 import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.process.ProcessOperator;
+import dev.gyre.stream.process.StateInspector;
+import dev.gyre.stream.query.KeyRange;
 import dev.gyre.stream.state.GroupState;
+import dev.gyre.stream.state.KeyTypes;
 import dev.gyre.stream.state.StateTable;
+import dev.gyre.stream.state.StateTypeSignature;
+import dev.gyre.stream.table.TriggeredWindows;
 import dev.gyre.stream.window.TimedStates;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
- * The access to the stored key groups of one operator. Thread-safe.
+ * The access to the stored state of one operator: it resolves the names in a query, decodes key groups, and reads keys
+ * from them.
  *
- * @param operator an instance that never processes a record, and decodes groups onto the heap
+ * @param operator an instance that never runs, and owns no key group
  */
 record StateReader(KeyedStateOperator<?> operator, Types types) {
-    /** The state in which a table keeps the current row of a key. */
+    /** The state in which the operators of tables keep their rows. It is the default among several. */
     private static final String ROW = "row";
 
-    /** The only state of a fold or a stateful function. */
+    /** Stands for the state of an operator that has one value per key. */
     private static final StateSpec<?> SINGLE_VALUE = StateSpec.value("value");
 
+    /** Stands for the row of a window with a trigger, whose key is a {@link SubKey} with the start of the window. */
+    private static final StateSpec<?> WINDOW_ROW = StateSpec.value("row of a window");
+
+    /** Stands for the rows of all windows of a key, by their starts. */
+    private static final StateSpec<?> WINDOW_ROWS = StateSpec.map("rows of windows");
+
     /**
-     * What to read from a key group.
+     * What a query asks for.
      *
-     * @param entry the key of the only entry of a map to return the value of
+     * @param key a key or a {@link KeyRange}
+     * @param entry the key of an entry of a map state, or a {@link KeyRange} of them
      */
     record Address(StateSpec<?> state, Object key, Optional<Object> entry) {
-        /** Returns the structure of what is at this address. */
+        /** Returns the structure of the answer. */
         StateSpec.Kind kind() {
+            if (key instanceof KeyRange || entry.orElse(key) instanceof KeyRange) {
+                return StateSpec.Kind.MAP;
+            }
             return entry.isPresent() ? StateSpec.Kind.VALUE : state.kind();
         }
     }
@@ -41,17 +62,30 @@ record StateReader(KeyedStateOperator<?> operator, Types types) {
     }
 
     /**
-     * Returns the address of what a query asks for.
+     * Returns the address for the parts of a query.
      *
-     * @throws dev.gyre.core.RpcError if the operator has no such state
+     * @throws RpcError if the operator has no such state, or if that does not have the structure that the query needs
      */
-    Address address(Optional<String> state, Object key, Optional<Object> entry) {
-        var spec = operator instanceof ProcessOperator process ? select(process.states(), state) : single(state);
+    Address address(Optional<String> state, Object givenKey, Optional<Object> entry) {
+        var key = keyOrRange(givenKey);
+        var spec = operator instanceof ProcessOperator process ? select(process, state, key) : single(state);
         if (entry.isPresent() && spec.kind() != StateSpec.Kind.MAP) {
             throw Errors.malformed(
                     "the query names an entry, but that state of " + Errors.quoted(name()) + " is not a map");
         }
-        return new Address(spec, key, entry);
+        if (key instanceof KeyRange && spec.kind() != StateSpec.Kind.VALUE) {
+            throw Errors.malformed("the query names a range of keys, but that state of " + Errors.quoted(name())
+                    + " is a map or a list for each key: query one key at a time");
+        }
+        return new Address(spec, key, entry.map(StateReader::keyOrRange));
+    }
+
+    private static Object keyOrRange(Object given) {
+        try {
+            return KeyRange.in(given).map(Object.class::cast).orElse(given);
+        } catch (IllegalArgumentException e) {
+            throw Errors.malformed(String.valueOf(e.getMessage()));
+        }
     }
 
     private StateSpec<?> single(Optional<String> state) {
@@ -62,7 +96,12 @@ record StateReader(KeyedStateOperator<?> operator, Types types) {
         return SINGLE_VALUE;
     }
 
-    private StateSpec<?> select(List<StateSpec<?>> states, Optional<String> state) {
+    private StateSpec<?> select(ProcessOperator process, Optional<String> state, Object key) {
+        if (state.isEmpty() && process.function() instanceof TriggeredWindows) {
+            boolean namesWindow = key instanceof SubKey || (key instanceof JsonNode json && json.has("inner"));
+            return namesWindow || key instanceof KeyRange ? WINDOW_ROW : WINDOW_ROWS;
+        }
+        var states = process.states();
         var names = states.stream().map(StateSpec::name).toList();
         int index = state.isEmpty() && names.size() == 1 ? 0 : names.indexOf(state.orElse(ROW));
         if (index < 0) {
@@ -73,7 +112,33 @@ record StateReader(KeyedStateOperator<?> operator, Types types) {
         return states.get(index);
     }
 
-    /** Decodes a key group from its full section and the incremental ones after it. */
+    /**
+     * Converts the keys in an address to the stored types. The result is empty if it names entries, and no key has any.
+     *
+     * @throws RpcError if a key does not fit
+     */
+    Optional<Address> resolve(Address given, StateTypeSignature signature) {
+        var owner = Errors.quoted(name());
+        var keys = KeyTypes.of(signature);
+        var key = parse(given.key, given.state.equals(WINDOW_ROW) ? keys.withWindowStarts() : keys, owner);
+        var mapKeys = given.state.equals(WINDOW_ROWS)
+                ? KeyTypes.ofWindowStarts()
+                : KeyTypes.ofMap(signature, given.state.name());
+        if (given.entry.isPresent() && mapKeys.names().isEmpty()) {
+            return Optional.empty();
+        }
+        var map = "the map " + Errors.quoted(given.state.name()) + " of " + owner;
+        return Optional.of(new Address(given.state, key, given.entry.map(entry -> parse(entry, mapKeys, map))));
+    }
+
+    private Object parse(Object given, KeyTypes stored, String owner) {
+        var parser = new KeyParser(types);
+        return given instanceof KeyRange range
+                ? range.withKeys(bound -> parser.parse(bound, stored, owner))
+                : parser.parse(given, stored, owner);
+    }
+
+    /** Decodes a key group from its full section and the incremental ones after it. Any thread may call this. */
     GroupState decode(List<byte[]> sections) {
         var what = "a key group of " + Errors.quoted(name());
         synchronized (operator) {
@@ -84,20 +149,62 @@ record StateReader(KeyedStateOperator<?> operator, Types types) {
     }
 
     /**
-     * Returns a value, or a map or list that is not empty. The caller must hold the lock of {@code group}, and must copy
-     * what it passes on.
+     * Returns the state of one key, which may share objects with the group. The caller must have exclusive access to that.
      *
-     * @param watermark the time by which state with a time to live has expired
+     * @param watermark the watermark of the snapshot, by which state expires
      */
-    Optional<Object> read(GroupState group, Address address, int hash, long watermark) {
+    Optional<Object> read(GroupState group, Address address, long watermark) {
         if (operator instanceof ProcessOperator process) {
-            var state = address.state.name();
-            return address.entry.isPresent()
-                    ? process.inspectEntry(group, address.key, hash, state, address.entry.get(), watermark)
-                    : process.inspect(group, address.key, hash, state, watermark);
+            return read(process.inspect(group, watermark), address);
         }
+        int hash = KeyHash.of(address.key);
         return group instanceof StateTable table
                 ? Optional.ofNullable(table.get(address.key, hash))
                 : TimedStates.valueOf(group, address.key, hash);
+    }
+
+    private static Optional<Object> read(StateInspector group, Address address) {
+        if (address.state.equals(WINDOW_ROW) && address.key instanceof SubKey(var key, var start)) {
+            return Optional.ofNullable(TriggeredWindows.rowsOf(key, group).get(start));
+        }
+        var entry = address.entry.orElse(null);
+        if (entry instanceof KeyRange range) {
+            var result = new RangeResult(range);
+            contents(group, address).ifPresent(map -> ((Map<?, ?>) map).forEach(result::offer));
+            return result.entries();
+        }
+        if (entry == null) {
+            return contents(group, address);
+        }
+        return address.state.equals(WINDOW_ROWS)
+                ? contents(group, address).map(rows -> ((Map<?, ?>) rows).get(entry))
+                : group.entry(address.key, address.state.name(), entry);
+    }
+
+    private static Optional<Object> contents(StateInspector group, Address address) {
+        if (!address.state.equals(WINDOW_ROWS)) {
+            return group.contents(address.key, address.state.name());
+        }
+        var rows = TriggeredWindows.rowsOf(address.key, group);
+        return rows.isEmpty() ? Optional.empty() : Optional.of(new LinkedHashMap<>(rows));
+    }
+
+    /** Offers the values that the keys of a group have in {@code state}. The group must not be used afterwards. */
+    void scan(GroupState group, StateSpec<?> state, long watermark, RangeResult result) {
+        if (operator instanceof ProcessOperator process) {
+            var inspector = process.inspect(group, watermark);
+            inspector.forEachKey(key -> {
+                if (state.equals(WINDOW_ROW)) {
+                    TriggeredWindows.rowsOf(key, inspector)
+                            .forEach((start, row) -> result.offer(new SubKey<>(key, start), row));
+                } else if (result.wants(key)) {
+                    inspector.contents(key, state.name()).ifPresent(value -> result.offer(key, value));
+                }
+            });
+        } else if (group instanceof StateTable table) {
+            table.forEachEntry((key, hash, value) -> result.offer(key, value));
+        } else {
+            TimedStates.drain(group, result::offer);
+        }
     }
 }

@@ -25,19 +25,24 @@ public record Declaration(String kind, List<Parameter> parameters) {
     /** An operator that keeps one value per key, such as a fold. */
     public static final Declaration KEYED_STATE = of("keyed state");
 
+    /** The map of a broadcast, as one function reads it. */
+    public static final Declaration BROADCAST = of("broadcast state");
+
     /** How a parameter may change while there is stored state. */
     public enum Rule {
         /** It may not change. */
         FIXED,
         /** It is a duration that may become shorter. */
         MAY_DECREASE,
-        /** It identifies external data, and may change only if the program declares that the data is the same. */
+        /** It identifies the data behind the state, and may change only if the program declares that this is the same. */
         IDENTITY,
         /**
          * It names a table whose every change the operator must have seen. It may not change, and the operator may not be
          * added once the table has state.
          */
         DERIVED,
+        /** It names a broadcast. The operator may not be added once another copy of that broadcast has state. */
+        COPIED,
         /** It may change. */
         FREE
     }
@@ -72,6 +77,16 @@ public record Declaration(String kind, List<Parameter> parameters) {
     /** Returns a copy for an operator whose state is derived from all changes of {@code table}. */
     public Declaration derivedFrom(String name, String table) {
         return with(new Parameter(name, table, Rule.DERIVED, "its state would not match the rows of the table"));
+    }
+
+    /** Returns a copy for the map of one function that reads {@code broadcast}, which must have had all its updates. */
+    public Declaration copyOf(String broadcast) {
+        return with(new Parameter("broadcast", broadcast, Rule.COPIED, ""));
+    }
+
+    /** Returns a copy with a parameter that may change only if the program declares that the state is still valid. */
+    public Declaration fixedUnlessAccepted(String name, String value, String reason) {
+        return with(new Parameter(name, value, Rule.IDENTITY, reason));
     }
 
     /** Returns a copy with a parameter whose changes are only reported. */

@@ -61,19 +61,31 @@ final class OperatorChanges {
     /** Returns the verdict for an operator that the snapshot lacks, given the names that have state in it. */
     Finding added(Set<String> withState) {
         for (var parameter : program.parameters().getOrDefault(name, List.of())) {
-            if (parameter.rule() == Declaration.Rule.DERIVED
-                    && withState.contains(parameter.value())
-                    && !program.accepted().contains(new Program.AcceptedChange(name, parameter.name(), ""))) {
+            boolean isCopy = parameter.rule() == Declaration.Rule.COPIED;
+            boolean missesState = isCopy
+                    ? withState.stream().anyMatch(other -> isCopyOf(parameter.value(), other))
+                    : parameter.rule() == Declaration.Rule.DERIVED && withState.contains(parameter.value());
+            var input = isCopy ? "broadcast" : "table";
+            if (missesState && !program.accepted().contains(new Program.AcceptedChange(name, parameter.name(), ""))) {
                 return new Finding(
                         name,
                         Verdict.REFUSE,
-                        "is new, and would miss the rows that the table " + literal(parameter.value())
-                                + " has in the snapshot: build that table again under a new name, from the start of its"
+                        "is new, and would miss the rows that the " + input + " " + literal(parameter.value())
+                                + " has in the snapshot: build that " + input
+                                + " again under a new name, from the start of its"
                                 + " input, or, if only later changes matter, call flow.acceptChange(" + literal(name)
                                 + ", " + literal(parameter.name()) + ", \"\")");
             }
         }
         return new Finding(name, Verdict.NEW, "");
+    }
+
+    /** Compares names, because the manifests of earlier releases do not say which broadcast a map belongs to. */
+    private boolean isCopyOf(String broadcast, String operator) {
+        var former = stored.operators().get(operator);
+        return former != null
+                && former.kind().equals(Declaration.BROADCAST.kind())
+                && operator.startsWith(broadcast + " for ");
     }
 
     private void compareTypes(Manifest.Operator former) {
@@ -107,7 +119,7 @@ final class OperatorChanges {
                 }
             }
             case IDENTITY, DERIVED -> refuseUnlessAccepted(what, parameter.reason(), parameter.name(), former);
-            case FREE -> allow(what);
+            case COPIED, FREE -> allow(what);
         }
     }
 

@@ -97,7 +97,7 @@ final class FailureEscalator {
                 return Optional.of(
                         new PermanentFailure(failure.operator(), "has failed" + at + ": " + reason(failure), thrown));
             }
-            boolean isSkippable = !at.isEmpty()
+            boolean isSkippable = failure.isSkippable()
                     && !FailedRecordSkipper.isFatal(Objects.requireNonNullElse(failure.getCause(), failure));
             var advice = isSkippable ? " Fix the cause, or skip such records with onError(…)" : "";
             long tries = settings.restarts() * (isOutage(failure) ? (long) OUTAGE_FACTOR : 1);

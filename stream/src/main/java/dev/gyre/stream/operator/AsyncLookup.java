@@ -1,19 +1,19 @@
 package dev.gyre.stream.operator;
 
-import dev.gyre.stream.api.FailedRecord;
+import dev.gyre.stream.api.AsyncOptions;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.operator.OutstandingCalls.Call;
 import dev.gyre.stream.operator.WaitingInputs.Input;
 import dev.gyre.stream.state.KeyMove;
-import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The operator of {@code mapAsync}, which calls a function for each record and emits the answers in the order of the
- * records. It is alone in its stage, which drives it: records and events only enter a queue, and the methods of this class
+ * The operator of {@code mapAsync}, which calls a function for each record and emits the answers, in the order of the records unless its options say otherwise. It is alone in its stage, which drives it: records and events only enter a queue, and the methods of this class
  * make the calls and pass the results on.
  *
  * <p><b>State.</b> A record is keyed state until its result has been emitted. Snapshots and rescales thus need not wait for
@@ -28,7 +28,7 @@ public final class AsyncLookup extends KeyedStateOperator<WaitingInputs> {
     private final OutstandingCalls calls;
 
     /** The calls whose results have not been emitted. The stage bounds their number by withholding credit. */
-    private final ArrayDeque<Call> queue = new ArrayDeque<>();
+    private final LinkedHashSet<Call> queue = new LinkedHashSet<>();
 
     /** The last watermark of the input other than the final one. */
     private long inputWatermark = NO_TIME;
@@ -42,11 +42,10 @@ public final class AsyncLookup extends KeyedStateOperator<WaitingInputs> {
     /**
      * The settings of a lookup.
      *
-     * @param maxCalls the most calls of one worker that may await their answers
      * @param skipsFailures whether failed records are passed to a {@link FailedRecordSkipper.JoinFilter} instead of
      *     failing the job
      */
-    public record Settings(String name, int maxCalls, long timeoutNanos, boolean skipsFailures) {}
+    public record Settings(String name, AsyncOptions options, boolean skipsFailures) {}
 
     public AsyncLookup(Settings settings, int groups, Function<Object, CompletionStage<?>> function, Operator next) {
         super(settings.name, groups, next);
@@ -55,7 +54,7 @@ public final class AsyncLookup extends KeyedStateOperator<WaitingInputs> {
     }
 
     public int maxCalls() {
-        return settings.maxCalls;
+        return settings.options.maxCalls();
     }
 
     /** Sets the trigger that is run, on any thread, when an answer has come. */
@@ -98,11 +97,11 @@ public final class AsyncLookup extends KeyedStateOperator<WaitingInputs> {
     /** Emits up to {@code max} results that are next in order, and returns their number. */
     public int emit(int max) {
         int count = 0;
-        for (; count < max && !queue.isEmpty() && queue.getFirst().hasOutcome(); count++) {
-            var call = queue.removeFirst();
+        for (var call = nextResult(); call != null; call = ++count < max ? nextResult() : null) {
             var input = call.input;
             var output = outputOf(call);
-            writableState(input.key(), input.hash()).inputs.removeFirst();
+            queue.remove(call);
+            writableState(input.key(), input.hash()).remove(input);
             next.record(input.key(), input.hash(), output, input.time());
         }
         if (count > 0) {
@@ -112,6 +111,18 @@ public final class AsyncLookup extends KeyedStateOperator<WaitingInputs> {
         return count;
     }
 
+    /** Returns the call whose result may be emitted next, or null if there is none. */
+    private @Nullable Call nextResult() {
+        if (settings.options.isOrdered()) {
+            return !queue.isEmpty() && queue.getFirst().hasOutcome() ? queue.getFirst() : null;
+        }
+        var call = calls.pollFinished();
+        while (call != null && !queue.contains(call)) { // its key group has been released
+            call = calls.pollFinished();
+        }
+        return call;
+    }
+
     private Object outputOf(Call call) {
         if (call.failure == null) {
             return Objects.requireNonNull(call.result);
@@ -119,7 +130,7 @@ public final class AsyncLookup extends KeyedStateOperator<WaitingInputs> {
         if (!settings.skipsFailures || FailedRecordSkipper.isFatal(call.failure)) {
             throw RecordFailure.of(this, call.input.value(), call.failure);
         }
-        return new FailedRecordSkipper.Failed(new FailedRecord<>(call.input.value(), call.failure));
+        return FailedRecordSkipper.failed(call.input.value(), call.failure);
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.gyre.stream.operator;
 
+import dev.gyre.raft.core.Entry;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.state.GroupStates;
@@ -10,13 +11,14 @@ import java.util.AbstractSet;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +30,23 @@ import org.jspecify.annotations.Nullable;
  * its time and its value, which is null for a removal.
  */
 final class BroadcastMap {
+    /** The name under which the types of the keys and values are tracked. */
+    static final String ENTRIES = "entries";
+
     private static final Object REMOVED = new Object();
 
+    /** All keys. */
+    private final Map<Object, Versions> hashed = new LinkedHashMap<>();
+
+    /** The keys that may have a value at some time that can still be read. Iteration visits only these. */
     private final TreeMap<Object, Versions> sorted = new TreeMap<>(SortKeys::compare);
 
-    /** A hash index of the entries, for faster lookups. */
-    private final Map<Object, Versions> hashed = new LinkedHashMap<>();
+    /** The other keys, whose only version is a removal, by its time. */
+    private final TreeSet<Versions> removed =
+            new TreeSet<>(Comparator.<Versions>comparingLong(versions -> versions.latestTime)
+                    .thenComparing(versions -> versions.key, SortKeys::compare));
+
+    private Consumer<Object> missListener = key -> {};
 
     /** The times at which a version is replaced by a later one, earliest first. There is one for each such version. */
     private final PriorityQueue<Replacement> replacements =
@@ -46,11 +59,20 @@ final class BroadcastMap {
 
     /** The values of one key. */
     private static final class Versions {
+        final Object key;
         final TreeMap<Long, Object> byTime = new TreeMap<>();
 
         // The last entry of byTime, which most reads want.
         long latestTime = Operator.NO_TIME;
         Object latest = REMOVED;
+
+        Versions(Object key) {
+            this.key = key;
+        }
+
+        boolean isOnlyRemoved() {
+            return byTime.size() == 1 && at(latestTime) == null;
+        }
 
         @SuppressWarnings("ReferenceEquality") // a placeholder
         @Nullable Object at(long time) {
@@ -67,8 +89,11 @@ final class BroadcastMap {
     void put(Object key, long time, @Nullable Object value) {
         var versions = hashed.get(key);
         if (versions == null) {
-            versions = new Versions();
+            versions = new Versions(key);
+            sorted.put(key, versions);
             hashed.put(key, versions);
+        } else if (versions.isOnlyRemoved()) {
+            removed.remove(versions);
             sorted.put(key, versions);
         }
         var stored = value == null ? REMOVED : value;
@@ -80,6 +105,37 @@ final class BroadcastMap {
             versions.latestTime = time;
             versions.latest = stored;
         }
+        setAsideIfRemoved(versions);
+    }
+
+    private void setAsideIfRemoved(Versions versions) {
+        if (versions.isOnlyRemoved() && sorted.remove(versions.key, versions)) {
+            removed.add(versions);
+        }
+    }
+
+    /** Returns whether {@link #forgetRemovalsThrough} would forget anything. */
+    boolean hasRemovalsThrough(long time) {
+        return !removed.isEmpty() && removed.first().latestTime <= time;
+    }
+
+    /** Forgets the keys that were removed at or before {@code time}. */
+    void forgetRemovalsThrough(long time) {
+        while (hasRemovalsThrough(time)) {
+            hashed.remove(removed.removeFirst().key);
+        }
+    }
+
+    /** Forgets the removed keys except for the latest {@code count}. */
+    void forgetRemovalsBeyond(int count) {
+        while (removed.size() > count) {
+            hashed.remove(removed.removeFirst().key);
+        }
+    }
+
+    /** Has {@code listener} called with each key that is looked up and is unknown. */
+    void onMiss(Consumer<Object> listener) {
+        missListener = listener;
     }
 
     /** Forgets a key whose removal has no timestamp, unless a version with one overrules it. */
@@ -88,13 +144,14 @@ final class BroadcastMap {
         if (versions != null && versions.latestTime == Operator.NO_TIME) {
             hashed.remove(key);
             sorted.remove(key);
+            removed.remove(versions);
         }
     }
 
     /** Adds the versions of an older map, except where this one has a version of the same key and time. */
     void addMissing(BroadcastMap older) {
         knownFrom = Math.max(knownFrom, older.knownFrom);
-        older.sorted.forEach((key, versions) -> {
+        older.hashed.forEach((key, versions) -> {
             for (long time : versions.byTime.keySet()) {
                 var own = hashed.get(key);
                 if (own == null || !own.byTime.containsKey(time)) {
@@ -114,6 +171,7 @@ final class BroadcastMap {
         while (hasReplaced(watermark)) {
             var replacement = replacements.remove();
             replacement.versions.byTime.headMap(replacement.time).clear();
+            setAsideIfRemoved(replacement.versions);
             knownFrom = Math.max(knownFrom, replacement.time);
         }
     }
@@ -125,13 +183,13 @@ final class BroadcastMap {
 
     /** Returns the number of keys, including removed ones. */
     int size() {
-        return sorted.size();
+        return hashed.size();
     }
 
     void write(ValueWriter out) {
         out.write(knownFrom);
-        out.write((long) sorted.size());
-        sorted.forEach((key, versions) -> {
+        out.write((long) hashed.size());
+        hashed.forEach((key, versions) -> {
             out.write(key);
             out.write((long) versions.byTime.size());
             for (long time : versions.byTime.keySet()) {
@@ -153,16 +211,10 @@ final class BroadcastMap {
         return map;
     }
 
-    /** Reports each key and value as a pair. The keys are not reported as such, since they have no key group. */
+    /** Reports the keys and values as the entries of a map. The keys are not reported as such, since they have no key group. */
     void observeTypes(ObservedTypes states) {
-        sorted.forEach((key, versions) -> {
-            for (long time : versions.byTime.keySet()) {
-                var value = versions.at(time);
-                if (value != null) {
-                    states.observe(List.of(key, value));
-                }
-            }
-        });
+        hashed.forEach((key, versions) ->
+                versions.byTime.keySet().forEach(time -> states.observeEntry(ENTRIES, key, versions.at(time))));
     }
 
     private final class View extends AbstractMap<Object, Object> {
@@ -175,7 +227,11 @@ final class BroadcastMap {
         @Override
         public @Nullable Object get(Object key) {
             var versions = hashed.get(key);
-            return versions == null ? null : versions.at(time);
+            if (versions == null) {
+                missListener.accept(key);
+                return null;
+            }
+            return versions.at(time);
         }
 
         @Override

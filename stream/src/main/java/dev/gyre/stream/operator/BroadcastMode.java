@@ -8,6 +8,12 @@ public enum BroadcastMode {
     /** A record sees the updates up to its timestamp. The watermark is the lower of both inputs'. */
     BY_TIME,
 
-    /** All. The watermark waits for the end of the broadcast. */
-    WHEN_COMPLETE
+    /** A record sees all updates. The watermark waits for the end of the broadcast. */
+    WHEN_COMPLETE;
+
+    /**
+     * The earliest watermark, which the keyed records count as having sent if they wait for a complete broadcast. It says
+     * nothing about the records, and is not passed on.
+     */
+    public static final long OPENING = Operator.NO_TIME + 1;
 }

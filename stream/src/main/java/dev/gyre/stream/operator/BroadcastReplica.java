@@ -1,5 +1,6 @@
 package dev.gyre.stream.operator;
 
+import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
@@ -7,7 +8,10 @@ import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.ObservedTypes;
+import dev.gyre.stream.state.TypeCheck;
+import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -27,9 +31,16 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
     /** The key group whose owner stores the map, and also a hash in that group. */
     private static final int STORING_GROUP = 0;
 
+    /** How long in event time a removed key is remembered, so that an older update cannot bring it back. */
+    private static final long REMOVAL_NANOS = Duration.ofDays(1).toNanos();
+
+    /** How many removed keys are remembered instead if the watermark says nothing about the updates. */
+    private static final int MAX_REMOVALS = 1 << 16;
+
     private final BroadcastMap map;
     private final BroadcastMode mode;
     private final Predicate<Object> isRemoval;
+    private final Predicate<String> mayMixTypes;
 
     /** Whether the map has the updates from before this worker started. */
     private boolean hasHistory;
@@ -70,11 +81,18 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
 
     /** Creates the operator that maintains the map of {@code reader}, which is the function of {@code next}. */
     public BroadcastReplica(
-            String name, int groups, BroadcastReader reader, Predicate<Object> isRemoval, Operator next) {
+            String name,
+            int groups,
+            BroadcastReader reader,
+            Predicate<Object> isRemoval,
+            Predicate<String> mayMixTypes,
+            Operator next) {
         super(name, groups, next);
         this.map = reader.map;
         this.mode = reader.mode;
         this.isRemoval = isRemoval;
+        this.mayMixTypes = mayMixTypes;
+        map.onMiss(key -> checkEntry(BroadcastMap.ENTRIES, key, null));
     }
 
     /** Returns the operator that receives the updates. This operator itself receives the watermarks of both inputs. */
@@ -92,8 +110,9 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
         try {
             removes = isRemoval.test(value);
         } catch (Exception | Error e) {
-            throw RecordFailure.of(this, value, e);
+            throw RecordFailure.of(this, value, e, false);
         }
+        checkEntry(BroadcastMap.ENTRIES, key, removes ? null : value);
         updates++;
         if (mode == BroadcastMode.BY_TIME && time <= watermark) {
             late++;
@@ -106,6 +125,9 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
             map.put(key, time, removes ? null : value);
         }
         map.dropReplaced(mode == BroadcastMode.BY_TIME ? watermark : Long.MAX_VALUE);
+        if (mode != BroadcastMode.BY_TIME && hasHistory) {
+            map.forgetRemovalsBeyond(MAX_REMOVALS);
+        }
     }
 
     /** Lets a snapshot in progress write the map first, and has the next one write it again. */
@@ -133,6 +155,16 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
             beforeChange();
             map.dropReplaced(watermark);
         }
+        long forgotten = EventTime.minus(watermark, REMOVAL_NANOS);
+        if (mode == BroadcastMode.BY_TIME && map.hasRemovalsThrough(forgotten)) {
+            beforeChange();
+            map.forgetRemovalsThrough(forgotten);
+        }
+    }
+
+    @Override
+    protected TypeCheck.Rows rows() {
+        return new TypeCheck.Rows(Set.of(BroadcastMap.ENTRIES), mayMixTypes);
     }
 
     @Override
@@ -188,7 +220,7 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
 
     @Override
     public long currentWatermark(long inputWatermark) {
-        return inputWatermark == BroadcastGate.OPENING ? NO_TIME : inputWatermark;
+        return inputWatermark == BroadcastMode.OPENING ? NO_TIME : inputWatermark;
     }
 
     @Override

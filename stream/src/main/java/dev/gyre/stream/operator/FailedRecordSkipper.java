@@ -1,6 +1,7 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.RawRecord;
@@ -46,6 +47,11 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
     /** Guards a sink and the operators leading to it, none of which calls a user function. */
     public static FailedRecordSkipper ofSink(Operator downstream, boolean diverts) {
         return new FailedRecordSkipper(downstream, downstream, true, diverts);
+    }
+
+    /** Returns the value that stands for a failed record on its way to a {@link JoinFilter}. */
+    public static Object failed(Object record, Throwable thrown) {
+        return new Failed(new FailedRecord<>(record, thrown));
     }
 
     /** Returns the operator that {@code operator} guards, or {@code operator} itself if it is not a guard. */
@@ -152,7 +158,7 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
 
     /**
      * The guard for a join, which follows the join instead of preceding it. One record can produce many pairs, so the
-     * join function is wrapped to return a {@link Failed} for each failing pair, and this operator counts those.
+     * join function is wrapped to return a {@link Failed} for each failing pair, and this operator counts those. Lookups and process functions, whose records may fail long after they have entered, use it too.
      */
     public static final class JoinFilter extends Operator implements NoticeSource {
         private final FailureCount failures;

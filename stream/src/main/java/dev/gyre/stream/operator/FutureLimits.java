@@ -34,6 +34,11 @@ public record FutureLimits(long maxJump, LongSupplier latestAllowed, boolean kee
 
     /** Returns the highest timestamp that is no jump in a partition whose highest timestamp is {@code latest}. */
     long plausibleAfter(long latest) {
+        return plausibleAfter(latest, maxJump);
+    }
+
+    /** Returns the highest timestamp that is no jump after {@code latest}, given the limit {@code maxJump}. */
+    public static long plausibleAfter(long latest, long maxJump) {
         if (maxJump == Long.MAX_VALUE) {
             return Long.MAX_VALUE;
         }

@@ -171,6 +171,22 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         return Optional.empty();
     }
 
+    /** Returns the named states that hold rows of a table. */
+    protected TypeCheck.Rows rows() {
+        return TypeCheck.Rows.NONE;
+    }
+
+    /**
+     * Checks an entry of a named state against the restored types, before it is stored or looked up.
+     *
+     * @throws PermanentFailure if it does not fit
+     */
+    protected final void checkEntry(String state, @Nullable Object key, @Nullable Object value) {
+        if (typeCheck != null) {
+            typeCheck.checkEntry(state, key, value);
+        }
+    }
+
     /** Returns the part of a group in which a record looks up its key. */
     protected GroupState keyedPart(G group) {
         return group;
@@ -622,7 +638,7 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
      * @throws PermanentFailure if the operator's initial value does not fit
      */
     public final void expect(StateTypeSignature stored, Types types) {
-        var check = new TypeCheck(name, stored, types);
+        var check = new TypeCheck(name, stored, types, rows());
         typeCheck = check;
         initialValue(types).ifPresent(check::checkInitialValue);
     }

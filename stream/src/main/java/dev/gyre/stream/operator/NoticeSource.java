@@ -1,5 +1,6 @@
 package dev.gyre.stream.operator;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -25,4 +26,9 @@ public interface NoticeSource {
 
     /** Returns the current notice, if there is anything to report. */
     Optional<Notice> notice();
+
+    /** Returns all current notices. An operator that can have several overrides this. */
+    default List<Notice> notices() {
+        return notice().stream().toList();
+    }
 }

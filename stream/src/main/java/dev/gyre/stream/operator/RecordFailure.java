@@ -15,12 +15,23 @@ public final class RecordFailure extends RuntimeException {
     private final transient @Nullable Operator operator;
     private final transient Object record;
     private final boolean isFromGuardedFunction;
+    private final boolean isSkippable;
 
     private RecordFailure(@Nullable Operator operator, Object record, boolean isFromGuardedFunction, Throwable cause) {
+        this(operator, record, isFromGuardedFunction, true, cause);
+    }
+
+    private RecordFailure(
+            @Nullable Operator operator,
+            Object record,
+            boolean isFromGuardedFunction,
+            boolean isSkippable,
+            Throwable cause) {
         super("at record " + DisplayText.of(record), cause, false, false);
         this.operator = operator;
         this.record = record;
         this.isFromGuardedFunction = isFromGuardedFunction;
+        this.isSkippable = isSkippable;
     }
 
     /**
@@ -29,6 +40,18 @@ public final class RecordFailure extends RuntimeException {
      */
     public static RecordFailure of(Operator operator, Object record, Throwable thrown) {
         return thrown instanceof RecordFailure known ? known : new RecordFailure(operator, record, false, thrown);
+    }
+
+    /**
+     * Wraps an exception like {@link #of(Operator, Object, Throwable)}.
+     *
+     * @param operator the operator whose function threw, or null if that is not certain
+     * @param isSkippable whether the application could skip the record with {@code onError}
+     */
+    public static RecordFailure of(@Nullable Operator operator, Object record, Throwable thrown, boolean isSkippable) {
+        return thrown instanceof RecordFailure known
+                ? known
+                : new RecordFailure(operator, record, false, isSkippable, thrown);
     }
 
     /** Wraps an exception from an unknown operator, for the record that was fed into the stage. */
@@ -63,6 +86,11 @@ public final class RecordFailure extends RuntimeException {
     /** Returns whether the failure is meant for the nearest {@link FailedRecordSkipper} upstream. */
     boolean isFromGuardedFunction() {
         return isFromGuardedFunction;
+    }
+
+    /** Returns whether the application could skip the record with {@code onError}. */
+    public boolean isSkippable() {
+        return isSkippable;
     }
 
     /** Returns the record that was being processed. */

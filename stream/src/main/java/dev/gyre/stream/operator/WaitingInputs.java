@@ -10,7 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Objects;
 
 /**
- * The records of one key group that wait in an {@link AsyncLookup} or a {@link BroadcastGate}, in the order of their arrival.
+ * The records of one key group that wait in an {@link AsyncLookup}, in the order of their arrival.
  * They are written as their number, and then for each its key or null, its hash if it has no key, its timestamp and its
  * value.
  */
@@ -21,6 +21,17 @@ final class WaitingInputs implements GroupState {
     record Input(Object key, int hash, Object value, long time) {
         boolean hasKey() {
             return !Operator.NO_KEY.equals(key);
+        }
+    }
+
+    /** Removes a record, which is usually the first. */
+    @SuppressWarnings("ReferenceEquality") // equal records may wait side by side
+    void remove(Input input) {
+        for (var each = inputs.iterator(); each.hasNext(); ) {
+            if (each.next() == input) {
+                each.remove();
+                return;
+            }
         }
     }
 

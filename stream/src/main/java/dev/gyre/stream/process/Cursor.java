@@ -18,8 +18,10 @@ final class Cursor {
     int hash;
     long time;
 
-    /** Whether the input has ended, so that {@link #time} may be later than event time has really come. */
-    boolean isEnding;
+    /** The time up to which expired state may be removed. Calls for any later time may still follow. */
+    long watermark = Operator.NO_TIME;
+
+    final ExpiryCounts expiries = new ExpiryCounts();
 
     /** Creates a cursor that points to no key of {@code group}. */
     Cursor(ProcessGroup group, Types types) {

@@ -46,7 +46,11 @@ public class FunctionCalls extends ProcessOperator {
     @Override
     public void record(Object key, int hash, Object value, long time) {
         if (admit(LEFT, key, hash, value, time)) {
-            callRecord(LEFT, value);
+            try {
+                callRecord(LEFT, SilentChange.unwrap(value));
+            } catch (RuntimeException e) {
+                throw failure(LEFT, value, e);
+            }
         }
     }
 
@@ -87,6 +91,6 @@ public class FunctionCalls extends ProcessOperator {
 
     @Override
     public void emit(Object value, long time) {
-        next.record(key(), countOutput(), value, time);
+        next.record(key(), countOutput(), asOutput(value), time);
     }
 }

@@ -2,16 +2,28 @@ package dev.gyre.stream.process;
 
 import dev.gyre.stream.api.KeyedProcess;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.operator.FailedRecordSkipper;
 import dev.gyre.stream.operator.Operator;
-import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.state.StateBackend;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operator for a process function under {@code onError}. If the function throws for a record, its changes of state,
- * its timers and its output are discarded, and the failure goes to the guard that precedes this operator.
+ * its timers and its output are discarded. The record is emitted as a failure, which a filter after this operator counts
+ * and removes.
  */
 public final class GuardedCalls extends FunctionCalls {
     private final UndoLog log = new UndoLog(cursor);
+
+    /** The wrapper of a failure of the right input, which lets it pass the filter for those of the left one. */
+    public record OfRightInput(Object failure) {
+        /** Returns the failure in {@code value} if that is a wrapper, and otherwise {@code value} itself. */
+        public static @Nullable Object unwrap(@Nullable Object value) {
+            return value instanceof OfRightInput(var failure) ? failure : value;
+        }
+    }
 
     public GuardedCalls(
             ProcessDefinition definition,
@@ -25,16 +37,92 @@ public final class GuardedCalls extends FunctionCalls {
 
     @Override
     void callRecord(int side, Object record) {
+        var start = log.savepoint();
         cursor.updates = log;
         try {
             super.callRecord(side, record);
         } catch (Exception | Error e) {
-            log.rollBack();
-            throw RecordFailure.ofGuardedFunction(record, e);
+            log.rollBackTo(start);
+            cursor.updates = cursor.store;
+            refuse(side, record, e);
         } finally {
             cursor.updates = cursor.store;
         }
         log.commit();
+    }
+
+    /**
+     * Passes all records of a timestamp. If that fails, they are tried one by one to find the culprits, and the others
+     * are then passed together, so that the function still sees each timestamp once.
+     */
+    @Override
+    void callRecords(List<Object> lefts, List<Object> rights) {
+        var failure = attempt(lefts, rights);
+        if (failure != null && lefts.size() + rights.size() == 1) {
+            refuse(lefts.isEmpty() ? RIGHT : LEFT, (lefts.isEmpty() ? rights : lefts).getFirst(), failure);
+        } else if (failure != null) {
+            callWithoutCulprits(lefts, rights);
+        }
+        log.commit();
+    }
+
+    private void callWithoutCulprits(List<Object> lefts, List<Object> rights) {
+        var start = log.savepoint();
+        var rightFailures = attemptEach(RIGHT, rights);
+        var leftFailures = attemptEach(LEFT, lefts);
+        log.rollBackTo(start);
+        var goodRights = refuseFailed(RIGHT, rights, rightFailures);
+        var goodLefts = refuseFailed(LEFT, lefts, leftFailures);
+        if (!goodLefts.isEmpty() || !goodRights.isEmpty()) {
+            super.callRecords(goodLefts, goodRights);
+        }
+    }
+
+    /** Returns the exception for each of the records, or null for one that the function accepts. */
+    private List<@Nullable Throwable> attemptEach(int side, List<Object> records) {
+        var failures = new ArrayList<@Nullable Throwable>();
+        for (var record : records) {
+            failures.add(side == LEFT ? attempt(List.of(record), List.of()) : attempt(List.of(), List.of(record)));
+        }
+        return failures;
+    }
+
+    /** Refuses the records that have failed, and returns the others. */
+    private List<Object> refuseFailed(int side, List<Object> records, List<@Nullable Throwable> failures) {
+        var good = new ArrayList<>();
+        for (int i = 0; i < records.size(); i++) {
+            var failure = failures.get(i);
+            if (failure == null) {
+                good.add(records.get(i));
+            } else {
+                refuse(side, records.get(i), failure);
+            }
+        }
+        return good;
+    }
+
+    /** Calls the function. If it throws, the call is taken back and the exception is returned. */
+    private @Nullable Throwable attempt(List<Object> lefts, List<Object> rights) {
+        var start = log.savepoint();
+        cursor.updates = log;
+        try {
+            super.callRecords(lefts, rights);
+            return null;
+        } catch (Exception | Error e) {
+            log.rollBackTo(start);
+            return e;
+        } finally {
+            cursor.updates = cursor.store;
+        }
+    }
+
+    @Override
+    void refuse(int side, Object record, Throwable thrown) {
+        if (!skipsFailures(side) || FailedRecordSkipper.isFatal(thrown)) {
+            throw failure(side, record, thrown);
+        }
+        var failure = FailedRecordSkipper.failed(record, thrown);
+        next.record(key(), countOutput(), side == LEFT ? failure : new OfRightInput(failure), outputTime());
     }
 
     @Override

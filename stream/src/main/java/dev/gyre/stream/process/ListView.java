@@ -16,7 +16,7 @@ final class ListView extends StateView implements ListState<Object> {
 
     @Override
     public void add(Object element) {
-        cursor.updates.put(column, cursor.group.sequence++, toStored(element));
+        putEntry(cursor.group.sequence++, element);
     }
 
     @Override
@@ -25,13 +25,13 @@ final class ListView extends StateView implements ListState<Object> {
         if (first == null) {
             return Optional.empty();
         }
-        cursor.updates.remove(column, first.getKey());
+        removeEntry(first.getKey());
         return Optional.of(first.getValue());
     }
 
     @Override
     public void clear() {
-        cursor.updates.clear(column);
+        clearEntries();
     }
 
     @Override

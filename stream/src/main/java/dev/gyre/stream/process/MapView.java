@@ -25,17 +25,17 @@ final class MapView extends StateView implements MapState<Object, Object> {
 
     @Override
     public void put(Object key, Object value) {
-        cursor.updates.put(column, checked(key), toStored(value));
+        putEntry(checked(key), value);
     }
 
     @Override
     public void remove(Object key) {
-        cursor.updates.remove(column, checked(key));
+        removeEntry(checked(key));
     }
 
     @Override
     public void clear() {
-        cursor.updates.clear(column);
+        clearEntries();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.gyre.stream.api.KeyedProcess;
 import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.operator.FutureLimits;
 import dev.gyre.stream.state.StoreLayout;
 import dev.gyre.stream.state.StoreLayout.Column;
 import dev.gyre.stream.state.StoreLayout.Shape;
@@ -12,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Everything about a process operator that is the same at all workers, except for its function.
@@ -22,6 +24,7 @@ import java.util.TreeSet;
  * @param inputs one input, or the left and the right one
  * @param hasTimestamps whether the records of all inputs have timestamps
  * @param handlesEnd whether the function overrides {@link KeyedProcess#onEnd}, for which all keys have to be visited
+ * @param surroundings what the operator knows of the rest of the job
  * @param firesWhenIdle whether timers fire by the clock while all input is idle
  */
 public record ProcessDefinition(
@@ -32,7 +35,11 @@ public record ProcessDefinition(
         boolean isOrdered,
         boolean hasTimestamps,
         boolean handlesEnd,
-        boolean firesWhenIdle) {
+        boolean firesWhenIdle,
+        Surroundings surroundings) {
+    /** The name of the column of the records that wait for the watermark. */
+    static final String BUFFER = "(input)";
+
     /** The most states of a function. The other columns are the operator's own. */
     private static final int MAX_STATES = StoreLayout.MAX_COLUMNS - 4;
 
@@ -50,9 +57,43 @@ public record ProcessDefinition(
      *
      * @param tieBreak orders the records of one key and timestamp; without it they stay in the order of their arrival
      */
-    public record Input(Optional<Comparator<?>> tieBreak, Late late) {
+    public record Input(Optional<Comparator<?>> tieBreak, Late late, Failures failures) {
         /** An input without a tie-break, whose late records are dropped. */
         public static final Input DEFAULT = new Input(Optional.empty(), Late.DROP);
+
+        /** Creates an input whose failures restart the job. */
+        public Input(Optional<Comparator<?>> tieBreak, Late late) {
+            this(tieBreak, late, Failures.RESTART);
+        }
+
+        public Input withLate(Late treatment) {
+            return new Input(tieBreak, treatment, failures);
+        }
+
+        public Input withFailures(Failures treatment) {
+            return new Input(tieBreak, late, treatment);
+        }
+    }
+
+    /** The treatment of a record for which the function throws. */
+    public enum Failures {
+        /** The job restarts, although the application could skip the record with {@code onError}. */
+        RESTART,
+        SKIP,
+        /** The job restarts. The records are changes of a table, which cannot be skipped. */
+        NEVER_SKIP
+    }
+
+    /**
+     * The facts about the job that an operator depends on.
+     *
+     * @param maxLead how far a plausible timestamp may be ahead of the watermark, in nanoseconds
+     * @param passesSilence whether the consequences of a {@link SilentChange} are wrapped too
+     * @param mayMixTypes tests whether the application allows rows of other types beside those of a stored type
+     */
+    public record Surroundings(long maxLead, boolean passesSilence, Predicate<String> mayMixTypes) {
+        /** Those of an operator that stands alone. */
+        public static final Surroundings NONE = new Surroundings(FutureLimits.DEFAULT.maxJump(), false, type -> false);
     }
 
     /**
@@ -66,7 +107,8 @@ public record ProcessDefinition(
             List<Input> inputs,
             boolean isOrdered,
             boolean hasTimestamps,
-            boolean allowsIdleTimers) {
+            boolean allowsIdleTimers,
+            Surroundings surroundings) {
         var states = new ArrayList<StateSpec<?>>();
         var dropped = new ArrayList<String>();
         var names = new TreeSet<String>();
@@ -93,7 +135,8 @@ public record ProcessDefinition(
                 isOrdered,
                 hasTimestamps,
                 handlesEnd(function),
-                allowsIdleTimers && !isOrdered && function.firesTimersAtEnd());
+                allowsIdleTimers && !isOrdered && function.firesTimersAtEnd(),
+                surroundings);
     }
 
     private static boolean handlesEnd(KeyedProcess<?, ?> function) {
@@ -126,19 +169,29 @@ public record ProcessDefinition(
         return states.size();
     }
 
+    /** Returns the columns of the keys' marks, which exist only if the input is ordered. */
+    AheadMarks marks() {
+        return new AheadMarks(states.size() + 1, bufferColumn() + 1);
+    }
+
     /** Returns the column of the function's timers. */
     int timerColumn() {
-        return states.size() + 1;
+        return states.size() + (isOrdered ? 2 : 1);
     }
 
     /** Returns the column of the timers that remove expired state. */
     int sweepColumn() {
-        return states.size() + 2;
+        return timerColumn() + 1;
     }
 
     /** Returns the column of the records that wait for the watermark. It exists only if the input is ordered. */
     int bufferColumn() {
-        return states.size() + 3;
+        return timerColumn() + 2;
+    }
+
+    /** Returns whether some input treats its late records in this way. */
+    boolean treatsLate(Late treatment) {
+        return inputs.stream().anyMatch(input -> input.late == treatment);
     }
 
     StoreLayout layout(Types types) {
@@ -149,10 +202,14 @@ public record ProcessDefinition(
                     spec.name(), kindOf(spec), shape, spec.timeToLive().isPresent()));
         }
         columns.add(new Column("(ended)", "value", Shape.VALUE, false));
+        if (isOrdered) {
+            columns.add(new Column("(ahead)", "value", Shape.VALUE, false));
+        }
         columns.add(new Column("(timers)", "set of timers", Shape.TIMERS, false));
         columns.add(new Column("(expiry)", "set of timers", Shape.TIMERS, false));
         if (isOrdered) {
-            columns.add(new Column("(input)", "queue", Shape.QUEUE, false));
+            columns.add(new Column(BUFFER, "queue", Shape.QUEUE, false));
+            columns.add(new Column("(ahead until)", "set of timers", Shape.TIMERS, false));
         }
         return new StoreLayout(name, columns, dropped, types);
     }

@@ -25,10 +25,10 @@ final class ProcessGroup implements GroupState, IncrementalState {
     /** The store, or a frozen view of it. */
     private final GroupState content;
 
-    /** The time up to which the group has been processed, if that is known to be later than the operator's watermark. */
+    /** The watermark of the group's previous owner, which counts until that of this operator has caught up with it. */
     long watermark = Operator.NO_TIME;
 
-    /** The highest timestamp of any record. */
+    /** The highest plausible timestamp of a record that was processed ahead of the watermark. */
     long latest = Operator.NO_TIME;
 
     /** The next number for a list element or a buffered record, which keeps them in the order of their addition. */
@@ -36,6 +36,12 @@ final class ProcessGroup implements GroupState, IncrementalState {
 
     /** A time before which no timer or buffered record is due. It spares most groups any work for a watermark. */
     long nextDue = Long.MIN_VALUE;
+
+    /** False if no key has one of the {@link AheadMarks}. */
+    boolean mayHaveMarks = true;
+
+    /** Whether the keys stem from a snapshot, and no watermark has come since. */
+    boolean isRestored;
 
     ProcessGroup(OrderedStore store) {
         this(store, store);
@@ -62,11 +68,19 @@ final class ProcessGroup implements GroupState, IncrementalState {
         latest = Math.max(latest, other.latest);
         sequence = Math.max(sequence, other.sequence);
         nextDue = Long.MIN_VALUE;
+        mayHaveMarks = true;
+        isRestored |= other.isRestored;
     }
 
     /** Applies a section with the whole group or with changes. */
     void read(ValueReader in) {
-        watermark = GroupStates.readLong(in);
+        read(GroupStates.readLong(in), in);
+    }
+
+    /** Applies a section whose first number has been read. */
+    void read(long storedWatermark, ValueReader in) {
+        isRestored = true;
+        watermark = storedWatermark;
         latest = GroupStates.readLong(in);
         sequence = GroupStates.readLong(in);
         StoreSection.read(in, store.layout(), store);

@@ -1,5 +1,6 @@
 package dev.gyre.stream.process;
 
+import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.KeyedProcess;
 import dev.gyre.stream.api.PermanentFailure;
@@ -7,6 +8,7 @@ import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
+import dev.gyre.stream.operator.FutureLimits;
 import dev.gyre.stream.operator.IdleTimers;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.LateRecord;
@@ -14,6 +16,7 @@ import dev.gyre.stream.operator.NoticeSource;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.RecordFailure;
 import dev.gyre.stream.operator.Terminal;
+import dev.gyre.stream.process.ProcessDefinition.Failures;
 import dev.gyre.stream.process.ProcessDefinition.Late;
 import dev.gyre.stream.state.DisplayText;
 import dev.gyre.stream.state.GroupState;
@@ -22,13 +25,17 @@ import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.OrderedStore;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.state.StoreLayout;
+import dev.gyre.stream.state.TypeCheck;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operator that runs a process function with one or two inputs. It is the function's context itself, so that nothing
@@ -41,11 +48,15 @@ import java.util.Optional;
  * <p><b>Output is never late</b>, because a watermark is forwarded only after all groups have been drained, and everything
  * that is drained lies after the previous watermark. A timer that was set in the past emits at the present.
  *
- * <p><b>The end of the input is not the end of time.</b> It drains everything, since more input may never come. The
- * watermark stays where it was and no state expires, so a durable job that does read more input continues from there.
+ * <p><b>Ahead of the watermark.</b> The operator has one watermark, which only its input moves, and only that watermark
+ * makes a record late or removes expired state. Two events drain groups ahead of it, because the next watermark may never
+ * come. Idleness releases the records with plausible timestamps, if all inputs take late records. The end of the input
+ * releases all, and a durable job may still read more later. In both cases each key remembers in its
+ * {@linkplain AheadMarks mark} how far it has been processed. A record that is on time but not after the mark of its key
+ * has been <em>overtaken</em>: it is reported, and the function sees it as late. Other keys are not affected.
  */
 public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
-        implements ProcessContext<Object, Object>, LateOutput, IdleTimers, NoticeSource {
+        implements ProcessContext<Object, Object>, OperatorContext, BuiltInFunction.Entrance, IdleTimers, NoticeSource {
     static final int LEFT = 0;
     static final int RIGHT = 1;
 
@@ -61,6 +72,12 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     private final ProcessDefinition definition;
     private final boolean isOrdered;
     private final boolean firesTimersAtEnd;
+    private final @Nullable BuiltInFunction builtIn;
+    private final AheadMarks marks;
+
+    /** Whether keys get marks. They are of use only to a function that can tell late records from others. */
+    private final boolean setsMarks;
+
     private final StateBackend backend;
     private final StoreLayout layout;
     final Cursor cursor;
@@ -72,6 +89,9 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     /** The last watermark for which all groups have been drained, other than the final one. */
     private long watermark = NO_TIME;
 
+    /** The highest timestamp that the guard against timestamps in the future would accept at that watermark. */
+    private long plausibleThrough;
+
     private long lastForwarded = NO_TIME;
 
     /** The key groups below this one have been drained for the watermark that is being approached. */
@@ -82,23 +102,38 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     /** The time of the latest call in the group that is being drained. */
     private long position = NO_TIME;
 
+    private Cause cause = Cause.WATERMARK;
     private Call call = Call.RECORD;
     private long visibleWatermark;
     private long outputTime;
 
+    /** Whether the current call is for {@link SilentChange}s only. */
+    private boolean isSilent;
+
+    /** The timers of the group that is being drained which have fired, and are set again afterwards. */
+    private final List<Postponed> postponed = new ArrayList<>();
+
     /** For the keys of the group that is being drained, how many more timers each may set after the end of the input. */
     private final Map<Object, Long> timersLeft = new HashMap<>();
 
+    private final Map<Irregularity, Irregularity.Tally> irregularities = new EnumMap<>(Irregularity.class);
     private long emitted;
     private long late;
-    private long dropped;
-    private long lastDroppedTime;
+
+    /** The reason why groups are being drained. */
+    private enum Cause {
+        WATERMARK,
+        IDLENESS,
+        END
+    }
 
     private enum Call {
         RECORD,
         TIMER,
         END
     }
+
+    private record Postponed(Object key, int hash, long time) {}
 
     ProcessOperator(
             ProcessDefinition definition,
@@ -111,6 +146,11 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         this.definition = definition;
         this.isOrdered = definition.isOrdered();
         this.firesTimersAtEnd = function.firesTimersAtEnd();
+        this.builtIn = function instanceof BuiltInFunction own ? own : null;
+        this.marks = definition.marks();
+        this.setsMarks = isOrdered && !definition.treatsLate(Late.DROP);
+        this.plausibleThrough =
+                FutureLimits.plausibleAfter(NO_TIME, definition.surroundings().maxLead());
         this.backend = backend;
         this.layout = definition.layout(types);
         this.cursor = new Cursor(new ProcessGroup(HeapBackend.INSTANCE.newStore(layout)), types);
@@ -139,7 +179,11 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
             @Override
             public void record(Object key, int hash, Object value, long time) {
                 if (admit(RIGHT, key, hash, value, time)) {
-                    callRecord(RIGHT, value);
+                    try {
+                        callRecord(RIGHT, SilentChange.unwrap(value));
+                    } catch (RuntimeException e) {
+                        throw failure(RIGHT, value, e);
+                    }
                 }
             }
         };
@@ -153,40 +197,107 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
 
     /** Takes a record, and returns whether the caller has to pass it to the function now. */
     final boolean admit(int side, Object key, int hash, Object record, long time) {
+        isSilent = record instanceof SilentChange;
+        if ((isOrdered || builtIn != null) && !examine(side, key, hash, SilentChange.unwrap(record), time)) {
+            return false;
+        }
         var group = writableState(key, hash);
-        long reached = Math.max(watermark, group.watermark);
-        group.latest = Math.max(group.latest, time);
+        long reached = reached(group);
         if (isOrdered && time > reached) {
             group.store.select(key, hash);
             group.buffer(definition.bufferColumn(), side, record, time);
             return false;
         }
+        if (time > group.latest && time <= plausibleThrough) {
+            group.latest = time;
+        }
         cursor.moveTo(group, key, hash, time);
-        begin(Call.RECORD, reached, time);
+        cursor.watermark = reached;
+        begin(Call.RECORD, Math.max(reached, mark()), time);
         return !isOrdered || admitLate(side, record);
     }
 
-    private boolean admitLate(int side, Object record) {
-        if (definition.inputs().get(side).late() == Late.DELIVER) {
-            late++;
-            return true;
+    /** Checks a record before it is stored, and returns whether it has to be processed. */
+    private boolean examine(int side, Object key, int hash, Object record, long time) {
+        cursor.key = key;
+        cursor.hash = hash;
+        outputTime = time;
+        try {
+            Objects.requireNonNull(record, "a record must not be null: use an Optional for a missing value");
+            return builtIn == null || builtIn.admit(side, record, this);
+        } catch (Exception | Error e) {
+            refuse(side, record, e);
+            return false;
         }
-        late(side, record);
-        return false;
+    }
+
+    /** Handles a record for which the function has thrown. By default it fails the job. */
+    void refuse(int side, Object record, Throwable thrown) {
+        throw failure(side, record, thrown);
+    }
+
+    final boolean skipsFailures(int side) {
+        return definition.inputs().get(side).failures() == Failures.SKIP;
+    }
+
+    final RecordFailure failure(int side, Object record, Throwable thrown) {
+        var culprit = isOrdered ? this : null; // in arrival order, a keyed operator further on may have thrown
+        boolean isSkippable = definition.inputs().get(side).failures() != Failures.NEVER_SKIP;
+        return RecordFailure.of(culprit, SilentChange.unwrap(record), thrown, isSkippable);
+    }
+
+    @Override
+    public final void checkRow(StateSpec<?> state, Object row) {
+        checkEntry(state.name(), null, row);
+    }
+
+    @Override
+    public final void passOn(Object value) {
+        emit(value);
+    }
+
+    private boolean admitLate(int side, Object record) {
+        late++;
+        return switch (definition.inputs().get(side).late()) {
+            case DELIVER -> {
+                report(Irregularity.DELIVERED, 1);
+                yield true;
+            }
+            case DIVERT, DROP -> {
+                reject(side, record);
+                yield false;
+            }
+        };
     }
 
     @Override
     public final void late(int side, Object record) {
-        var treatment = definition.inputs().get(side).late();
-        if (treatment != Late.DELIVER) { // a delivered record has been counted already
+        if (cursor.updates instanceof UndoLog log) {
+            log.runLater(() -> late(side, record));
+        } else if (isOrdered) { // the record has been counted as delivered
+            report(Irregularity.DELIVERED, -1);
+            reject(side, record);
+        } else {
             late++;
+            reject(side, record);
         }
-        if (treatment == Late.DIVERT) {
+    }
+
+    private void reject(int side, Object record) {
+        if (definition.inputs().get(side).late() == Late.DIVERT) {
             emit(new LateRecord(record, side), cursor.time);
         } else {
-            dropped++;
-            lastDroppedTime = cursor.time;
+            report(Irregularity.DROPPED, 1);
         }
+    }
+
+    @Override
+    public final void reportUnknownRow() {
+        report(Irregularity.UNKNOWN_ROW, 1);
+    }
+
+    private void report(Irregularity kind, long records) {
+        irregularities.merge(kind, new Irregularity.Tally(records, time(), watermark), Irregularity.Tally::plus);
     }
 
     private void begin(Call kind, long callWatermark, long callOutputTime) {
@@ -198,10 +309,20 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         }
     }
 
+    /** Returns the watermark that a group has reached. */
+    private long reached(ProcessGroup group) {
+        return Math.max(watermark, group.watermark);
+    }
+
+    /** Returns the time up to which the current key has been processed ahead of the watermark, if it has. */
+    private long mark() {
+        return setsMarks ? marks.of(cursor.group) : NO_TIME;
+    }
+
     @Override
     public final boolean approachWatermark(long time) {
         callsLeft = CALLS_PER_PORTION;
-        cursor.isEnding = time == Long.MAX_VALUE;
+        cause = time == Long.MAX_VALUE ? Cause.END : Cause.WATERMARK;
         for (; drainedGroups < groupCount(); drainedGroups++) {
             var group = owned(drainedGroups);
             if (group != null && group.nextDue <= time && !group.isEmpty() && !advance(drainedGroups, time)) {
@@ -217,8 +338,12 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
             // Only the first such operator of a stage is approached in portions.
         }
         drainedGroups = 0;
-        cursor.isEnding = false;
-        watermark = time == Long.MAX_VALUE ? watermark : Math.max(watermark, time);
+        cause = Cause.WATERMARK;
+        if (time > watermark && time < Long.MAX_VALUE) {
+            watermark = time;
+            plausibleThrough =
+                    FutureLimits.plausibleAfter(time, definition.surroundings().maxLead());
+        }
         if (time > lastForwarded) {
             lastForwarded = time;
             next.watermark(time);
@@ -228,35 +353,81 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     /** Does a group's work for a watermark, and returns false if the portion is used up first. */
     private boolean advance(int index, long time) {
         var group = changeable(index);
-        boolean isEnd = time == Long.MAX_VALUE;
-        long timerLimit = isEnd && !firesTimersAtEnd ? group.latest : time;
-        if (!drain(group, time, timerLimit, isEnd ? Math.max(watermark, group.watermark) : time)
-                || (!isEnd && !sweep(group, time))) {
+        boolean isDone = cause == Cause.END ? advanceToEnd(group) : advanceTo(group, time);
+        if (isDone) {
+            finishDrain(group);
+        }
+        return isDone;
+    }
+
+    private boolean advanceTo(ProcessGroup group, long time) {
+        cursor.watermark = time;
+        if (group.isRestored) {
+            visitRestored(group, time);
+        }
+        if (!drain(group, time, time, time) || !sweep(group, time)) {
             return false;
         }
-        if (!isEnd) {
-            group.watermark = Math.max(group.watermark, time);
-        } else if (definition.handlesEnd()) {
+        if (isOrdered && group.mayHaveMarks) {
+            marks.removeThrough(group, time);
+        }
+        group.watermark = Math.max(group.watermark, time);
+        return true;
+    }
+
+    private void visitRestored(ProcessGroup group, long time) {
+        var function = builtIn;
+        if (function != null && function.visitsRestoredKeys()) {
+            group.store.forEachKey((key, hash) -> {
+                cursor.moveTo(group, key, hash, time);
+                begin(Call.RECORD, time, time);
+                function.onRestored(this);
+            });
+        }
+        group.isRestored = false;
+    }
+
+    private boolean advanceToEnd(ProcessGroup group) {
+        if (!drainAhead(group, Long.MAX_VALUE, firesTimersAtEnd ? Long.MAX_VALUE : reached(group))) {
+            return false;
+        }
+        if (definition.handlesEnd()) {
             endKeys(group);
         }
-        finishDrain(group);
         return true;
+    }
+
+    private boolean drainAhead(ProcessGroup group, long recordLimit, long timerLimit) {
+        cursor.watermark = reached(group);
+        if (group.latest > plausibleThrough) { // an earlier release has trusted every timestamp
+            group.latest = reached(group);
+        }
+        return drain(group, recordLimit, timerLimit, reached(group));
     }
 
     /**
      * Passes a group's buffered records and timers to the function, and returns false if the portion is used up first.
      *
+     * @param timerLimit the time of the last timer to fire. Ahead of the watermark, timers also fire up to the last
+     *     plausible record
      * @param reached the watermark that timers see if the input is not ordered
      */
     private boolean drain(ProcessGroup group, long recordLimit, long timerLimit, long reached) {
         var store = group.store;
+        boolean isAhead = cause != Cause.WATERMARK;
         for (; callsLeft > 0; callsLeft--) {
-            var record = isOrdered ? store.firstTimer(definition.bufferColumn()) : null;
+            var first = isOrdered ? store.firstTimer(definition.bufferColumn()) : null;
+            var record = first != null && first.time() <= recordLimit ? first : null;
+            if (isAhead && record != null && record.time() <= plausibleThrough) {
+                group.latest = Math.max(group.latest, record.time());
+            }
             var timer = store.firstTimer(definition.timerColumn());
-            if (record != null && record.time() <= recordLimit && (timer == null || record.time() <= timer.time())) {
-                deliver(group, record);
-            } else if (timer != null && timer.time() <= timerLimit) {
+            if (timer != null
+                    && (timer.time() <= timerLimit || (isAhead && timer.time() <= group.latest))
+                    && (record == null || timer.time() < record.time())) {
                 fire(group, timer, reached);
+            } else if (record != null) {
+                deliver(group, record);
             } else {
                 return true;
             }
@@ -267,9 +438,17 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     private void finishDrain(ProcessGroup group) {
         position = NO_TIME;
         timersLeft.clear();
-        group.nextDue = Math.min(
-                Math.min(firstTime(group, definition.timerColumn()), firstTime(group, definition.sweepColumn())),
-                isOrdered ? firstTime(group, definition.bufferColumn()) : Long.MAX_VALUE);
+        for (var timer : postponed) {
+            group.store.select(timer.key, timer.hash);
+            group.store.addTimer(definition.timerColumn(), timer.time, 0, null);
+        }
+        postponed.clear();
+        long due = Math.min(firstTime(group, definition.timerColumn()), firstTime(group, definition.sweepColumn()));
+        if (isOrdered) {
+            due = Math.min(due, firstTime(group, definition.bufferColumn()));
+            due = group.mayHaveMarks ? Math.min(due, firstTime(group, marks.timerColumn())) : due;
+        }
+        group.nextDue = group.isRestored ? Long.MIN_VALUE : due;
     }
 
     private static long firstTime(ProcessGroup group, int column) {
@@ -283,24 +462,62 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         long time = first.time();
         cursor.moveTo(group, key, first.hash(), time);
         var record = first;
+        isSilent = true;
         do {
-            batch.get(ProcessGroup.sideOf(record)).add(Objects.requireNonNull(record.value()));
+            var value = record.value();
+            if (value == null) {
+                report(Irregularity.NULL, 1);
+            } else {
+                isSilent &= value instanceof SilentChange;
+                batch.get(ProcessGroup.sideOf(record)).add(SilentChange.unwrap(value));
+            }
             group.store.pollTimer(definition.bufferColumn());
             record = group.store.firstTimer(definition.bufferColumn());
         } while (record != null && record.time() == time && record.key().equals(key));
         position = time;
-        begin(Call.RECORD, time - 1, time);
-        var lefts = batch.get(LEFT);
-        var rights = batch.get(RIGHT);
+        long mark = mark();
+        if (time <= mark) {
+            reportOvertaken(LEFT);
+            reportOvertaken(RIGHT);
+        }
+        begin(Call.RECORD, Math.max(time - 1, mark), time);
+        callBatch(batch.get(LEFT), batch.get(RIGHT));
+        raiseMark(group, time);
+    }
+
+    private void reportOvertaken(int side) {
+        int records = batch.get(side).size();
+        if (records > 0 && (builtIn == null || !builtIn.toleratesOvertaking(side))) {
+            late += records;
+            report(Irregularity.OVERTAKEN, records);
+        }
+    }
+
+    private void callBatch(List<Object> lefts, List<Object> rights) {
         try {
-            callRecords(sorted(LEFT), sorted(RIGHT));
+            if (!lefts.isEmpty() || !rights.isEmpty()) {
+                callRecords(sorted(LEFT), sorted(RIGHT));
+            }
         } catch (RuntimeException e) {
             throw lefts.size() + rights.size() == 1
-                    ? RecordFailure.of(this, (lefts.isEmpty() ? rights : lefts).getFirst(), e)
+                    ? failure(lefts.isEmpty() ? RIGHT : LEFT, (lefts.isEmpty() ? rights : lefts).getFirst(), e)
                     : e;
         }
         lefts.clear();
         rights.clear();
+    }
+
+    /**
+     * Marks the current key if it has been processed ahead of the watermark. The end of the input leaves no mark that
+     * only a tie could fall behind, since all rows of a finite table may have that timestamp.
+     */
+    private void raiseMark(ProcessGroup group, long time) {
+        if (setsMarks
+                && isAheadOfWatermark()
+                && time <= group.latest
+                && (cause == Cause.IDLENESS || time - 1 > reached(group))) {
+            marks.raise(group, time);
+        }
     }
 
     @SuppressWarnings("unchecked") // the typed streams guarantee that the records fit
@@ -317,13 +534,19 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         cursor.moveTo(group, timer.key(), timer.hash(), time);
         group.store.pollTimer(definition.timerColumn());
         position = Math.max(time, Math.max(position, earliestOutput(group)));
-        begin(Call.TIMER, isOrdered ? Math.min(position, Long.MAX_VALUE - 1) : reached, position);
+        long mark = mark();
+        long at = position < mark ? mark + 1 : position;
+        int postponedBefore = postponed.size();
+        isSilent = false;
+        begin(Call.TIMER, isOrdered ? Math.min(at, Long.MAX_VALUE - 1) : reached, at);
         callTimer(time);
+        if (postponed.size() == postponedBefore) {
+            raiseMark(group, time);
+        }
     }
 
     private long earliestOutput(ProcessGroup group) {
-        long reached = Math.max(watermark, group.watermark);
-        return reached == NO_TIME ? NO_TIME : reached + 1;
+        return reached(group) == NO_TIME ? NO_TIME : reached(group) + 1;
     }
 
     /** Removes expired state, and returns false if the portion is used up first. */
@@ -357,7 +580,8 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         group.store.forEachKey((key, hash) -> {
             cursor.moveTo(group, key, hash, time);
             if (group.store.get(definition.endedColumn()) == null && hasState()) {
-                begin(Call.END, Math.max(watermark, group.watermark), time);
+                isSilent = false;
+                begin(Call.END, reached(group), time);
                 callsLeft--;
                 callEnd();
                 if (hasState()) {
@@ -377,22 +601,31 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     }
 
     /**
-     * Releases the buffered records if no input drops late ones, since no watermark may come for a long time. The last
+     * Releases the buffered records if all inputs take late ones, since no watermark may come for a long time. The last
      * change of a slow table would otherwise be held back while the operators downstream go on without it.
      */
     @Override
     public final void idle() {
-        if (isOrdered && definition.inputs().stream().allMatch(input -> input.late() == Late.DELIVER)) {
+        if (setsMarks && !definition.treatsLate(Late.DIVERT)) {
+            cause = Cause.IDLENESS;
             for (int index = 0; index < groupCount(); index++) {
                 var group = owned(index);
-                if (group != null && group.store.firstTimer(definition.bufferColumn()) != null) {
-                    drainWhole(changeable(index), group.latest);
-                    group.watermark = Math.max(group.watermark, group.latest);
+                var first = group == null ? null : group.store.firstTimer(definition.bufferColumn());
+                if (first != null && first.time() <= plausibleThrough) {
+                    releaseAhead(changeable(index));
                 }
             }
+            cause = Cause.WATERMARK;
             next.endBatch();
         }
         next.idle();
+    }
+
+    private void releaseAhead(ProcessGroup group) {
+        do {
+            callsLeft = CALLS_PER_PORTION;
+        } while (!drainAhead(group, plausibleThrough, reached(group)));
+        finishDrain(group);
     }
 
     /** Timers do not fire if the input is ordered: the records that end the silence would have to come before them. */
@@ -415,6 +648,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     }
 
     private void drainWhole(ProcessGroup group, long through) {
+        cursor.watermark = reached(group);
         do {
             callsLeft = CALLS_PER_PORTION;
         } while (!drain(group, through, through, through));
@@ -437,8 +671,33 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     }
 
     @Override
+    public final long inputWatermark() {
+        return reached(cursor.group);
+    }
+
+    @Override
+    public final long earliestOutputTime() {
+        return EventTime.plus(Math.max(inputWatermark(), mark()), 1);
+    }
+
+    @Override
+    public final boolean isAheadOfWatermark() {
+        return cause != Cause.WATERMARK && cursor.time > inputWatermark();
+    }
+
+    @Override
+    public final boolean isCausedByEnd() {
+        return cause == Cause.END;
+    }
+
+    @Override
+    public final void postponeTimer() {
+        postponed.add(new Postponed(cursor.key, cursor.hash, cursor.time));
+    }
+
+    @Override
     public final boolean hasInputEnded() {
-        return cursor.isEnding
+        return cause == Cause.END
                 && call != Call.RECORD
                 && (!isOrdered || cursor.store.firstTimer(definition.bufferColumn()) == null);
     }
@@ -509,6 +768,13 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         return outputTime;
     }
 
+    /** Returns what the function has emitted in the form in which it is passed on. */
+    final Object asOutput(Object value) {
+        return isSilent && definition.surroundings().passesSilence() && !(value instanceof SilentChange)
+                ? new SilentChange(value)
+                : value;
+    }
+
     /** Counts an output record, and returns the hash of its key. */
     final int countOutput() {
         emitted++;
@@ -521,30 +787,38 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     }
 
     /**
-     * Returns a copy of one state of a key: the value, a map in the order of its keys, or a list. The result is empty if
-     * the key has none, or if it has expired.
+     * Returns a reader of a key group that this operator has {@linkplain #read read} and does not own.
      *
-     * @param group a key group that this operator has {@linkplain #read read} and does not own
-     * @param state the name of one of the {@link #states}
      * @param snapshotWatermark the watermark of the snapshot, or {@link #NO_TIME} if it is not known
      */
-    public final Optional<Object> inspect(
-            GroupState group, Object key, int hash, String state, long snapshotWatermark) {
-        return viewOf(group, key, hash, state, snapshotWatermark).contents();
+    public final StateInspector inspect(GroupState group, long snapshotWatermark) {
+        return new StateInspector(definition, (ProcessGroup) group, snapshotWatermark);
     }
 
-    /** Returns the value of one entry of a map state; otherwise like {@link #inspect}. */
-    public final Optional<Object> inspectEntry(
-            GroupState group, Object key, int hash, String state, Object mapKey, long snapshotWatermark) {
-        return ((MapView) viewOf(group, key, hash, state, snapshotWatermark)).get(mapKey);
+    /** The records that wait are checked like rows, unless they are the changes of a table, which has checked them. */
+    @Override
+    protected final TypeCheck.Rows rows() {
+        var states = new TreeSet<String>();
+        if (builtIn != null) {
+            builtIn.rowStates().forEach(spec -> states.add(spec.name()));
+        }
+        if (!states.isEmpty() && definition.inputs().getFirst().failures() != Failures.NEVER_SKIP) {
+            states.add(ProcessDefinition.BUFFER);
+        }
+        return new TypeCheck.Rows(states, definition.surroundings().mayMixTypes());
     }
 
-    private StateView viewOf(GroupState group, Object key, int hash, String state, long snapshotWatermark) {
-        var stored = (ProcessGroup) group;
-        var reader = new Cursor(stored, layout.types());
-        reader.isEnding = true; // so that reading removes nothing
-        reader.moveTo(stored, key, hash, Math.max(stored.watermark, snapshotWatermark));
-        return StateView.of(definition, layout.indexOf(state), reader);
+    @Override
+    protected final void opened(int index, ProcessGroup group) {
+        cursor.expiries.clear();
+    }
+
+    /** A worker that joins may get records for the group before it gets a watermark. */
+    @Override
+    public final Optional<Object> handOver(int index, boolean isFirstForJoiner) {
+        var released = release(index);
+        released.map(ProcessGroup.class::cast).ifPresent(group -> group.watermark = reached(group));
+        return released;
     }
 
     @Override
@@ -575,13 +849,15 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
 
     @Override
     public final Optional<Notice> notice() {
-        return dropped == 0
-                ? Optional.empty()
-                : Optional.of(new Notice(
-                        dropped,
-                        "were late and were dropped, most recently one with timestamp "
-                                + EventTime.instant(lastDroppedTime) + " at watermark " + EventTime.instant(watermark)
-                                + ": wait longer with maxOutOfOrderness(…), or divert them with lateTo(…)"));
+        return notices().stream().findFirst();
+    }
+
+    @Override
+    public final List<Notice> notices() {
+        return irregularities.entrySet().stream()
+                .filter(kind -> kind.getValue().count() > 0)
+                .map(kind -> kind.getKey().notice(kind.getValue()))
+                .toList();
     }
 
     @Override

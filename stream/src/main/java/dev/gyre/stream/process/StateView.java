@@ -15,11 +15,15 @@ import org.jspecify.annotations.Nullable;
  * One state of the key at a {@link Cursor}. An operator has one view for each specification, so none is allocated per
  * record.
  *
- * <p><b>Time to live.</b> A value that expires is stored together with its expiry time, and reads skip it from then on.
+ * <p><b>Time to live.</b> A value that expires is stored together with its expiry time, and reads skip it from then on. It
+ * is removed only when the watermark has reached that time, since a call for an earlier time may still follow.
  * Writing it also sets a timer at which the key's state is <em>swept</em>. These timers lie on a grid of half the time to
  * live, so a write need not read anything, a key has only a few such timers, and sweeps visit an entry about three times.
  */
 abstract sealed class StateView permits ValueView, MapView, ListView {
+    /** The size up to which counting the entries is cheaper than keeping {@link ExpiryCounts}. */
+    private static final int SMALL = 32;
+
     final StateSpec<?> spec;
     final Cursor cursor;
     final int column;
@@ -84,8 +88,43 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
         if (timeToLive == 0 || stored == null) {
             return stored;
         }
-        var expiring = (Map.Entry<?, ?>) stored;
-        return (Long) expiring.getKey() <= cursor.time ? null : expiring.getValue();
+        return expiryOf(stored) <= cursor.time ? null : ((Map.Entry<?, ?>) stored).getValue();
+    }
+
+    private static long expiryOf(Object stored) {
+        return (Long) ((Map.Entry<?, ?>) stored).getKey();
+    }
+
+    /** Sets an entry of a map or a list. */
+    final void putEntry(Object key, Object value) {
+        var stored = toStored(value);
+        var counts = uncount(key);
+        cursor.updates.put(column, key, stored);
+        if (counts != null) {
+            counts.add(expiryOf(stored), 1);
+        }
+    }
+
+    final void removeEntry(Object key) {
+        uncount(key);
+        cursor.updates.remove(column, key);
+    }
+
+    final void clearEntries() {
+        cursor.expiries.forget(column, cursor.key);
+        cursor.updates.clear(column);
+    }
+
+    /** Takes an entry out of the counts of this state, and returns them if they are kept. */
+    private ExpiryCounts.@Nullable Counts uncount(Object key) {
+        var counts = timeToLive == 0 ? null : cursor.expiries.find(column, cursor.key);
+        if (counts != null) {
+            var stored = cursor.store.get(column, key);
+            if (stored != null) {
+                counts.add(expiryOf(stored), -1);
+            }
+        }
+        return counts;
     }
 
     /** Like {@link #fromStored}, but copies a mutable value if a change that is made in place might have to be undone. */
@@ -94,7 +133,7 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
         return value != null && cursor.isGuarded() ? Copies.orSame(value, cursor.types) : value;
     }
 
-    /** Finds the nearest entry that has not expired, and removes those on the way so that they are passed only once. */
+    /** Finds the nearest entry that has not expired, and removes those on the way that the watermark has reached. */
     final Map.@Nullable Entry<Object, Object> seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
         var entry = cursor.store.seek(column, from, isAscending, isInclusive);
         while (entry != null && (timeToLive > 0 || cursor.isGuarded())) {
@@ -102,8 +141,8 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
             if (value != null) {
                 return Map.entry(entry.getKey(), value);
             }
-            if (!cursor.isEnding) {
-                cursor.updates.remove(column, entry.getKey());
+            if (expiryOf(entry.getValue()) <= cursor.watermark) {
+                removeEntry(entry.getKey());
             }
             entry = cursor.store.seek(column, entry.getKey(), isAscending, false);
         }
@@ -112,14 +151,23 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
 
     /** Returns the number of entries that have not expired. */
     final long count() {
+        long stored = cursor.store.size(column);
         if (timeToLive == 0) {
-            return cursor.store.size(column);
+            return stored;
         }
-        long count = 0;
-        for (var entry = seek(null, true, true); entry != null; entry = seek(entry.getKey(), true, false)) {
-            count++;
+        var counts = cursor.expiries.find(column, cursor.key);
+        if (counts == null) {
+            counts = cursor.expiries.start(column, cursor.key);
+            var entry = cursor.store.seek(column, null, true, true);
+            for (; entry != null; entry = cursor.store.seek(column, entry.getKey(), true, false)) {
+                counts.add(expiryOf(entry.getValue()), 1);
+            }
         }
-        return count;
+        long expired = counts.expiredAt(cursor.time);
+        if (stored <= SMALL) {
+            cursor.expiries.forget(column, cursor.key);
+        }
+        return stored - expired;
     }
 
     /** An iterator that looks for each entry only when it is asked for it, and so tolerates any change. */
@@ -163,7 +211,7 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
             if (!hasStarted) {
                 throw new IllegalStateException("next() has not been called");
             }
-            cursor.updates.remove(column, Objects.requireNonNull(position));
+            removeEntry(Objects.requireNonNull(position));
         }
     }
 }

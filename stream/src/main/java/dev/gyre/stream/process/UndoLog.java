@@ -26,6 +26,11 @@ final class UndoLog implements StoreUpdates {
         onCommit.add(() -> out.emit(value, time));
     }
 
+    /** Holds an action back until the call has succeeded. */
+    void runLater(Runnable action) {
+        onCommit.add(action);
+    }
+
     void commit() {
         onRollback.clear();
         try {
@@ -35,10 +40,20 @@ final class UndoLog implements StoreUpdates {
         }
     }
 
-    void rollBack() {
-        onRollback.reversed().forEach(Runnable::run);
-        onRollback.clear();
-        onCommit.clear();
+    /** A position in the log. */
+    record Savepoint(int undoSteps, int heldActions) {}
+
+    Savepoint savepoint() {
+        return new Savepoint(onRollback.size(), onCommit.size());
+    }
+
+    /** Takes back the updates since {@code savepoint}. */
+    void rollBackTo(Savepoint savepoint) {
+        while (onRollback.size() > savepoint.undoSteps) {
+            onRollback.removeLast().run();
+        }
+        onCommit.subList(savepoint.heldActions, onCommit.size()).clear();
+        cursor.expiries.clear();
     }
 
     private OrderedStore store() {

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
- * A request for the state that one operator of a running job has for one key.
+ * A request for the state that one operator of a running job has for one key, or for a {@linkplain #range range} of keys.
  *
  * <pre>{@code
  * Query<Long> total = Query.of("total", "alice").value(Long.class);
@@ -76,6 +76,22 @@ public final class Query<T> {
         return new Target(Optional.empty(), operator, Objects.requireNonNull(key, "key"), Optional.empty());
     }
 
+    /**
+     * Begins a query for the values or rows of several keys, all from one snapshot. Complete it with {@link Target#map}.
+     * It reads the whole state of the operator, since keys are partitioned by their hashes.
+     *
+     * <pre>{@code
+     * Query<SequencedMap<String, Long>> totals =
+     *         Query.range("total", KeyRange.all().from("a").before("n")).map(String.class, Long.class);
+     * }</pre>
+     *
+     * @param operator the name of a stateful operator
+     * @since 0.3.0
+     */
+    public static Target range(String operator, KeyRange keys) {
+        return of(operator, keys);
+    }
+
     /** The state that a query is about, before its structure and type have been given. */
     public static final class Target {
         private final Optional<String> job;
@@ -118,7 +134,16 @@ public final class Query<T> {
             return new Query<>(this, Optional.of(mapKey), VALUE, typeOf(type));
         }
 
-        /** Returns a query for all entries of a map state, in the order of their keys. */
+        /**
+         * Returns a query for some entries of a map state, in the order of their keys.
+         *
+         * @since 0.3.0
+         */
+        public <M, V> Query<SequencedMap<M, V>> entries(KeyRange range, Class<M> keys, Class<V> values) {
+            return new Query<>(this, Optional.of(range), MAP, typeOf(keys), typeOf(values));
+        }
+
+        /** Returns a query for all entries of a map state, or for the keys of a range with their values, in order. */
         public <M, V> Query<SequencedMap<M, V>> map(Class<M> keys, Class<V> values) {
             return new Query<>(this, Optional.empty(), MAP, typeOf(keys), typeOf(values));
         }
@@ -139,7 +164,7 @@ public final class Query<T> {
         return target.operator;
     }
 
-    /** Returns the key. */
+    /** Returns the key, or the {@link KeyRange}. */
     public Object key() {
         return target.key;
     }
@@ -149,7 +174,7 @@ public final class Query<T> {
         return target.state;
     }
 
-    /** Returns the key given to {@link Target#entry}, if any. */
+    /** Returns the key given to {@link Target#entry} or the range given to {@link Target#entries}, if any. */
     public Optional<Object> entry() {
         return entry;
     }
@@ -168,9 +193,13 @@ public final class Query<T> {
         return new QueryMessage.JobQuery(
                 target.job.orElse(null),
                 target.operator,
-                StateJson.ofKey(target.key),
+                toJson(target.key),
                 target.state.orElse(null),
-                entry.map(StateJson::ofKey).orElse(null));
+                entry.map(Query::toJson).orElse(null));
+    }
+
+    private static JsonNode toJson(Object key) {
+        return key instanceof KeyRange range ? range.toJson() : StateJson.ofKey(key);
     }
 
     /** Converts the outcome of sending {@link #toRequest}. An error is passed on as it is. */

@@ -43,7 +43,8 @@ public sealed interface QueryMessage {
      *
      * @param job the name of the job if the nodes run several, and otherwise null
      * @param operator the name of the operator
-     * @param key the key, which is converted to the type of the operator's keys. A number may be given as a string
+     * @param key the key, which is converted to the type of the operator's keys. A number may be given as a string. An object such as
+     *     <code>{"&#64;range":{"from":"a","limit":10}}</code> stands for a {@link KeyRange}, here and in {@code entry}
      * @param state the name of one of a process function's states; null if the operator has only one, or is a table
      * @param entry the key of one entry of a map state; null for the whole state
      */

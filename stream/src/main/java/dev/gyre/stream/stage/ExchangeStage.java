@@ -11,7 +11,6 @@ import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.graph.EventTimeChecks;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.BatchLoop;
-import dev.gyre.stream.operator.BroadcastGate;
 import dev.gyre.stream.operator.BroadcastMode;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.operator.NonInlinedCall;
@@ -85,7 +84,7 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
         if (Broadcasts.modeOf(plan.root()).equals(Optional.of(BroadcastMode.ON_ARRIVAL))) {
             intake.assumeWatermark(Broadcasts.UPDATES, Long.MAX_VALUE);
         } else if (chain.broadcastGate().isPresent()) {
-            intake.assumeWatermark(Broadcasts.RECORDS, BroadcastGate.OPENING);
+            intake.assumeWatermark(Broadcasts.RECORDS, BroadcastMode.OPENING);
         }
     }
 

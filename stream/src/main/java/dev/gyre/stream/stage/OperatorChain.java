@@ -17,7 +17,6 @@ import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.ArrivalStamper;
-import dev.gyre.stream.operator.BroadcastGate;
 import dev.gyre.stream.operator.BroadcastOutlet;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.FailedRecordSkipper;
@@ -30,6 +29,7 @@ import dev.gyre.stream.operator.NoticeSource;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.operator.RecordFailure;
+import dev.gyre.stream.process.BroadcastGate;
 import dev.gyre.stream.state.DisplayText;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -94,7 +94,8 @@ public record OperatorChain(
                 ? new OperatorFailure(
                         failure.operator().map(names::get).orElse(behind),
                         Optional.of(DisplayText.of(failure.record())),
-                        failure.thrown())
+                        failure.thrown(),
+                        failure.isSkippable())
                 : new OperatorFailure(behind, Optional.empty(), thrown);
     }
 
@@ -122,7 +123,7 @@ public record OperatorChain(
             var name = provider instanceof AbstractWatermarkGenerator
                     ? root
                     : names.getOrDefault((Operator) provider, root);
-            provider.notice().ifPresent(notice -> notices.add(new OperatorNotice(name, notice)));
+            provider.notices().forEach(notice -> notices.add(new OperatorNotice(name, notice)));
         }
         for (var generator : watermarkGenerators) {
             generator.recordNotices().forEach(notice -> notices.add(new OperatorNotice(root, notice)));

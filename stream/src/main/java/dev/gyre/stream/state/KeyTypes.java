@@ -27,6 +27,21 @@ public final class KeyTypes {
         return new KeyTypes(signature.stateTree().at(TypeTree.STATES, TypeTree.sortKeysOf(state)));
     }
 
+    /** Returns the types of the starts of windows. */
+    public static KeyTypes ofWindowStarts() {
+        var starts = new TypeTree();
+        starts.add("Long");
+        return new KeyTypes(starts);
+    }
+
+    /** Returns the types of sub-keys that consist of these keys and the start of a window. */
+    public KeyTypes withWindowStarts() {
+        var subKeys = new TypeTree();
+        tree.paths().forEach(subKeys.add(SUB_KEY, TypeTree.OUTER)::addPath);
+        subKeys.add(SUB_KEY, TypeTree.INNER).add("Long");
+        return new KeyTypes(subKeys);
+    }
+
     /** Returns the {@linkplain Types#nameOf names} of the types; none if no key has had a value here. */
     public SortedSet<String> names() {
         return tree.names();

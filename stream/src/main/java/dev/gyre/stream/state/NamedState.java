@@ -8,4 +8,5 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sortKey the entry's key if the state is a map, and otherwise null
  */
-record NamedState(String name, @Nullable Object sortKey, Object value) {}
+record NamedState(
+        String name, @Nullable Object sortKey, @Nullable Object value) {}

@@ -74,6 +74,11 @@ public final class ObservedTypes {
         root.observe(value);
     }
 
+    /** Records the classes in an entry of a map that has the name {@code state}. Its keys are looked up by equality. */
+    public void observeEntry(String state, @Nullable Object key, @Nullable Object value) {
+        observe(new NamedState(state, key, value));
+    }
+
     /** Records the classes that {@code other} has recorded. The listener is not called, since there are no values. */
     public void addAll(ObservedTypes other) {
         root.addAll(other.root);

@@ -237,9 +237,10 @@ public final class SortKeys {
             case OptionalLong number -> number.isPresent() ? number.getAsLong() : null;
             case OptionalDouble number -> number.isPresent() ? number.getAsDouble() : null;
             default ->
-                throw new IllegalArgumentException(key.getClass().getName()
-                        + " cannot be used as a key of map state, because it has no defined order; use a number,"
-                        + " a string, an enum, a UUID, a date or time, or a record or list of these");
+                throw new IllegalArgumentException(
+                        key.getClass().getName()
+                                + " cannot be used as a score or as a key of map state, because it has no defined order; use a"
+                                + " number, a string, an enum, a UUID, a class of java.time such as Instant, or a record or list of these");
         };
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param types the types that the job can serialize
  */
 public record StoreLayout(String operator, List<Column> columns, List<String> dropped, Types types) {
-    /** The most columns. It lets a store keep a set of columns in a {@code long}. */
+    /** The most value and map columns, which come first. It lets a store keep a set of them in a {@code long}. */
     public static final int MAX_COLUMNS = Long.SIZE;
 
     /** The name under which the types of the payloads with negative tags are tracked. */

@@ -3,9 +3,13 @@ package dev.gyre.stream.state;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.Types;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The comparison of the types in a snapshot with those that one operator of the running program produces.
@@ -24,6 +28,8 @@ import java.util.function.Predicate;
  *   <li>A kind of number replaces the only stored kind of number.
  *   <li>Any type replaces the only stored type where values are looked up by {@code equals}: in keys, and in the elements
  *       of sets and the keys of maps. There a mismatch would silently give wrong results, and elsewhere it fails a cast.
+ *   <li>Any type replaces the only stored type of the {@linkplain Rows rows of a table}. A stored row may not be cast until
+ *       long after a snapshot with both types has been committed, from which neither program could resume.
  * </ul>
  *
  * <p>The state as a whole and the values of maps are exempt from the rule for numbers, since they often hold parsed
@@ -33,7 +39,13 @@ public final class TypeCheck {
     private static final List<String> NUMBERS =
             List.of("Byte", "Short", "Integer", "Long", "Float", "Double", "BigInteger", "BigDecimal");
 
+    private static final List<String> CONTAINERS = List.of("List", "Set", "SortedSet", "Queue", "Map", "SortedMap");
+
+    /** The property that {@code acceptChange} names to allow rows of several types. */
+    public static final String ROW_TYPE = "row type";
+
     private final String operator;
+    private final Rows rows;
     private final Types types;
     private final TypeTree initialValues;
     private TypeTree keys;
@@ -44,10 +56,30 @@ public final class TypeCheck {
 
     private int checkedVersion;
 
+    /** By state, the classes of the key and the value that {@link #checkEntry} has last found to fit. */
+    private final Map<String, Fitting> fitting = new HashMap<>();
+
+    /** The stored type of the rows that the last comparison has found to be replaced, if any. */
+    private Optional<String> replacedRow = Optional.empty();
+
+    private record Fitting(Class<?> key, Class<?> value) {}
+
+    /**
+     * The named states of an operator that hold rows of a table.
+     *
+     * @param mayMix tests whether the application allows other types beside a stored one
+     */
+    public record Rows(Set<String> states, Predicate<String> mayMix) {
+        /** Those of an operator that has no rows. */
+        public static final Rows NONE = new Rows(Set.of(), type -> false);
+    }
+
     /** How the types at a position are compared. */
     private enum Rule {
         /** Any type may replace another. */
         ALL,
+        /** Any type may replace another, except that collections do not replace each other. */
+        ROW,
         /** Only numbers may replace each other. */
         NUMBERS,
         /** The state as a whole, which is not compared itself. */
@@ -59,13 +91,17 @@ public final class TypeCheck {
             if (this == ALL || TypeTree.isLookedUp(position)) {
                 return ALL;
             }
+            if (this == ROW && position.equals(TypeTree.ELEMENT)) {
+                return ROW;
+            }
             return this == NONE || position.equals(TypeTree.VALUE) ? NONE : NUMBERS;
         }
     }
 
     /** Creates a check against the merged signature of all workers. */
-    public TypeCheck(String operator, StateTypeSignature stored, Types types) {
+    public TypeCheck(String operator, StateTypeSignature stored, Types types, Rows rows) {
         this.operator = operator;
+        this.rows = rows;
         this.types = types;
         this.keys = stored.keyTree();
         this.states = stored.stateTree();
@@ -126,11 +162,32 @@ public final class TypeCheck {
         int version = allKeys.version() + allStates.version();
         if (version != checkedVersion) {
             checkKeys(allKeys);
-            var replacing = new TypeTree();
-            if (findReplacing(allStates.root(), states, new TypeTree(), Rule.WHOLE, replacing)) {
-                throw mismatch("has state of type " + replacing, "state of type " + states);
-            }
+            checkStates(allStates);
             checkedVersion = version;
+        }
+    }
+
+    /**
+     * Checks an entry of a named state before it is stored or looked up. This is cheap if its classes are those of the
+     * previous entry.
+     *
+     * @throws PermanentFailure if one of its types replaces a restored one
+     */
+    public void checkEntry(String state, @Nullable Object key, @Nullable Object value) {
+        var classes =
+                new Fitting(key == null ? Void.class : key.getClass(), value == null ? Void.class : value.getClass());
+        if (!classes.equals(fitting.get(state))) {
+            var observed = new ObservedTypes();
+            observed.observeEntry(state, key, value);
+            checkStates(observed);
+            fitting.put(state, classes);
+        }
+    }
+
+    private void checkStates(ObservedTypes observed) {
+        var replacing = new TypeTree();
+        if (findReplacing(observed.root(), states, new TypeTree(), Rule.WHOLE, replacing)) {
+            throw mismatch("has state of type " + replacing, "state of type " + states);
         }
     }
 
@@ -157,11 +214,12 @@ public final class TypeCheck {
             current.add(name);
             for (var part : each.parts().entrySet()) {
                 var at = part.getKey();
+                boolean isRow = name.equals(TypeTree.STATES) && rows.states.contains(at);
                 isFound |= findReplacing(
                         part.getValue(),
                         stored.at(name, at),
                         confirmed.at(name, at),
-                        rule.inside(at),
+                        isRow ? Rule.ROW : rule.inside(at),
                         current.add(name, at));
             }
         }
@@ -177,8 +235,20 @@ public final class TypeCheck {
         if (NUMBERS.contains(name) && numbers.size() == 1) {
             return !confirmed.names().contains(numbers.getFirst());
         }
+        if (rule == Rule.ROW) {
+            return replacesRow(name, stored);
+        }
         boolean isConfirmed = !Collections.disjoint(confirmed.names(), stored.names());
         return rule == Rule.ALL && !isConfirmed && !isMixed(stored);
+    }
+
+    private boolean replacesRow(String name, TypeTree stored) {
+        var former = stored.names().first();
+        if (isMixed(stored) || rows.mayMix.test(former) || (CONTAINERS.contains(name) && CONTAINERS.contains(former))) {
+            return false;
+        }
+        replacedRow = Optional.of(former);
+        return true;
     }
 
     /** Returns whether a position holds a built-in type among others, and so is declared as something like {@code Object}. */
@@ -205,6 +275,10 @@ public final class TypeCheck {
         return new PermanentFailure(
                 operator,
                 current + ", but the snapshot that the job resumes from has " + stored + ": "
-                        + StateTypeSignature.advice(operator));
+                        + StateTypeSignature.advice(operator)
+                        + replacedRow
+                                .map(type -> ". If the rows are meant to have several types, call flow.acceptChange(\""
+                                        + operator + "\", \"" + ROW_TYPE + "\", \"" + type + "\")")
+                                .orElse(""));
     }
 }

@@ -38,7 +38,7 @@ public record CountWindows<K, T, A, R>(int size, int slide, Aggregate<? super T,
 
     @Override
     public List<StateSpec<?>> states() {
-        return List.of(COUNT, WINDOWS);
+        return Retained.orDropped(COUNT, WINDOWS);
     }
 
     @Override

@@ -1,18 +1,17 @@
 package dev.gyre.stream.table;
 
 import dev.gyre.stream.api.CoProcessFunction;
-import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.StateSpec;
-import dev.gyre.stream.process.LateOutput;
+import dev.gyre.stream.process.OperatorContext;
+import dev.gyre.stream.window.IntervalBounds;
 import java.util.List;
 import java.util.function.Function;
 
 /**
  * A full outer join of each left record with the right records from {@code before} earlier to {@code after} later. A
- * pair is emitted when its second record arrives. A record without a partner is emitted by its timer, at the last time
- * that a partner could have had.
+ * pair is emitted when its second record arrives. A record without a partner is emitted by its timer, at the last time that a partner could have had, or at its own time if that is later. One of the bounds may be negative.
  */
 public record OuterIntervalJoin<K, L, R>(long before, long after) implements CoProcessFunction<K, L, R, Pair<L, R>> {
     /** A record for which partners may still arrive. */
@@ -34,7 +33,7 @@ public record OuterIntervalJoin<K, L, R>(long before, long after) implements CoP
     }
 
     private static TimeRange around(long time, long earlier, long later) {
-        return new TimeRange(EventTime.minus(time, earlier), EventTime.plus(time, later));
+        return new TimeRange(IntervalBounds.shift(time, -earlier), IntervalBounds.shift(time, later));
     }
 
     private <T, U> void add(
@@ -44,7 +43,7 @@ public record OuterIntervalJoin<K, L, R>(long before, long after) implements CoP
             Function<U, Pair<L, R>> pair,
             ProcessContext<K, Pair<L, R>> context) {
         if (Rows.isLate(context)) {
-            ((LateOutput) context).late(side, record);
+            OperatorContext.of(context).late(side, record);
             return;
         }
         var own = new Timeline<Waiting<T>>(side == 0 ? Timeline.LEFT : Timeline.RIGHT, context);
@@ -56,15 +55,21 @@ public record OuterIntervalJoin<K, L, R>(long before, long after) implements CoP
             }
         });
         own.add(context.time(), new Waiting<>(record, others.hasAny(partners)));
-        context.setTimer(partners.last());
+        context.setTimer(Math.max(partners.last(), context.time()));
     }
 
     @Override
     public void onTimer(long time, ProcessContext<K, Pair<L, R>> context) {
         this.<L>expire(
-                new Timeline<>(Timeline.LEFT, context), Timeline.expiredAt(time, after), Pair::leftOnly, context);
+                new Timeline<>(Timeline.LEFT, context),
+                Timeline.expiredAt(time, Math.max(0, after)),
+                Pair::leftOnly,
+                context);
         this.<R>expire(
-                new Timeline<>(Timeline.RIGHT, context), Timeline.expiredAt(time, before), Pair::rightOnly, context);
+                new Timeline<>(Timeline.RIGHT, context),
+                Timeline.expiredAt(time, Math.max(0, before)),
+                Pair::rightOnly,
+                context);
     }
 
     private <T> void expire(

@@ -5,7 +5,7 @@ import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.api.Windows;
-import dev.gyre.stream.process.LateOutput;
+import dev.gyre.stream.process.OperatorContext;
 import java.util.List;
 
 /** A full outer join in tumbling or sliding windows. A record is stored once, and removed with its last window. */
@@ -28,7 +28,7 @@ public record OuterWindowJoin<K, L, R>(Windows.Aligned windows) implements CoPro
     private <T> void add(int side, T record, Timeline<T> records, ProcessContext<K, ?> context) {
         var ranges = TimeRange.windowsOf(context.time(), windows);
         if (ranges.getLast().last() <= context.watermark()) {
-            ((LateOutput) context).late(side, record);
+            OperatorContext.of(context).late(side, record);
             return;
         }
         records.add(context.time(), record);

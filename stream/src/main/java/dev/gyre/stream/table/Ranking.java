@@ -28,6 +28,22 @@ public record Ranking<G, V>(int limit, Function<? super V, ?> score, boolean isH
     }
 
     @Override
+    public List<StateSpec<?>> rowStates() {
+        return states();
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the input has the changes of this table
+    public boolean admit(int side, Object record, Entrance entrance) {
+        var change = ((GroupChange<G, V>) record).change();
+        if (!change.isDelete()) {
+            var own = scoreOf(change.row());
+            var unused = SortKeys.compare(own, own); // rejects a type without an order
+        }
+        return Rows.admit(change, RANKED, entrance);
+    }
+
+    @Override
     @SuppressWarnings("unchecked") // the state holds the rows of this table
     public void onRecords(List<GroupChange<G, V>> records, ProcessContext<G, Change<List<V>>> context) {
         var ranked = (MapState<List<Object>, V>) context.state(RANKED);
@@ -35,7 +51,10 @@ public record Ranking<G, V>(int limit, Function<? super V, ?> score, boolean isH
         boolean mayChange = false;
         for (var record : records) {
             var scores = record.change().map(this::scoreOf);
-            scores.before().ifPresent(old -> ranked.remove(List.of(old, record.key())));
+            scores.before().map(old -> List.of(old, record.key())).ifPresent(place -> {
+                Rows.expectBefore(record.change(), ranked.get(place).isPresent(), context);
+                ranked.remove(place);
+            });
             scores.after()
                     .ifPresent(now -> ranked.put(
                             List.of(now, record.key()), record.change().row()));

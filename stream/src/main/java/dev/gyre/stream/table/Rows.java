@@ -4,6 +4,8 @@ import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.StateSpec;
+import dev.gyre.stream.process.BuiltInFunction;
+import dev.gyre.stream.process.OperatorContext;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -37,6 +39,21 @@ final class Rows {
         }
     }
 
+    /** Checks the row that a change is going to put into {@code state}, and admits the change. */
+    static boolean admit(Change<?> change, StateSpec<?> state, BuiltInFunction.Entrance entrance) {
+        if (change.after().isPresent()) {
+            entrance.checkRow(state, change.after().get());
+        }
+        return true;
+    }
+
+    /** Reports a change that replaces a row which the operator does not have, or inserts one that it has. */
+    static void expectBefore(Change<?> change, boolean hasRow, ProcessContext<?, ?> context) {
+        if (change.isInsert() == hasRow) {
+            OperatorContext.of(context).reportUnknownRow();
+        }
+    }
+
     /** Sets or clears a state. */
     static <V> void store(Optional<V> row, State<V> state) {
         row.ifPresentOrElse(state::set, state::clear);
@@ -50,7 +67,7 @@ final class Rows {
         return isLate(context) ? context.watermark() + 1 : context.time();
     }
 
-    /** Returns whether the current record has a timestamp that the watermark has reached. */
+    /** Returns whether the watermark, or an early release of later records of its key, has passed the current record. */
     static boolean isLate(ProcessContext<?, ?> context) {
         return hasTime(context) && context.time() <= context.watermark();
     }

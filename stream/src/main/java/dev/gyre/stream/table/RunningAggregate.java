@@ -17,7 +17,7 @@ public record RunningAggregate<K, T, A, R>(Aggregate<? super T, A, ? extends R> 
 
     @Override
     public List<StateSpec<?>> states() {
-        return List.of(Rows.ROW, ACCUMULATOR);
+        return Retained.orDropped(Rows.ROW, ACCUMULATOR);
     }
 
     @Override

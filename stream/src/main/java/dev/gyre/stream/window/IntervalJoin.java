@@ -1,6 +1,5 @@
 package dev.gyre.stream.window;
 
-import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.StateBackend;
@@ -40,10 +39,10 @@ public final class IntervalJoin extends JoinOperator<IntervalJoinState> {
         }
         long back = side == LEFT ? before : after;
         long ahead = side == LEFT ? after : before;
-        long last = EventTime.plus(time, ahead);
+        long last = IntervalBounds.shift(time, ahead);
         var waiting = group.find(key, hash, last);
         var others = waiting.side(1 - side);
-        long at = others.from(EventTime.minus(time, back));
+        long at = others.from(IntervalBounds.shift(time, -back));
         for (; others.has(at) && others.time(at) <= last; at = others.after(at)) {
             emitPair(side, key, hash, value, others.value(at), Math.max(time, others.time(at)));
         }

@@ -1,6 +1,5 @@
 package dev.gyre.stream.window;
 
-import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
@@ -123,7 +122,7 @@ final class IntervalJoinState extends EventTimeOperator.TimedGroup {
 
     /** Returns the watermark at which the earliest of the records expires. */
     private static long expiry(TimeSortedRecords records, long retention) {
-        return records.size() == 0 ? Long.MAX_VALUE : EventTime.plus(records.firstTime(), retention);
+        return records.size() == 0 ? Long.MAX_VALUE : IntervalBounds.shift(records.firstTime(), retention);
     }
 
     @Override

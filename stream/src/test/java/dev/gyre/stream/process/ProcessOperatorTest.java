@@ -78,7 +78,8 @@ class ProcessOperatorTest {
     private ProcessOperator create(Optional<Late> late, boolean hasTimestamps) {
         var function = new Steps();
         var inputs = List.of(new Input(Optional.empty(), late.orElse(Late.DROP)));
-        var definition = ProcessDefinition.of("steps", function, inputs, late.isPresent(), hasTimestamps, true);
+        var definition = ProcessDefinition.of(
+                "steps", function, inputs, late.isPresent(), hasTimestamps, true, ProcessDefinition.Surroundings.NONE);
         var created =
                 new FunctionCalls(definition, function, GROUPS, HeapBackend.INSTANCE, Types.builtIn(), new Terminal() {
                     @Override

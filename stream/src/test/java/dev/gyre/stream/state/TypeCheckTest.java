@@ -33,7 +33,7 @@ class TypeCheckTest {
 
     private TypeCheck afterKeys(Object... stored) {
         List.of(stored).forEach(keys::observe);
-        return new TypeCheck("n", signature(), TYPES);
+        return new TypeCheck("n", signature(), TYPES, TypeCheck.Rows.NONE);
     }
 
     private static void changeState(Object stored, Object next) {

@@ -1,0 +1,50 @@
+package dev.gyre.stream.process;
+
+import dev.gyre.stream.api.ProcessContext;
+import dev.gyre.stream.api.StateSpec;
+import java.util.List;
+
+/** The methods by which Gyre's own process functions take part in the work of their operator. */
+public interface BuiltInFunction {
+    /** The operator as a record that is entering it sees it. The record has no state yet. */
+    interface Entrance {
+        /**
+         * Checks that a row fits the restored rows of a state in which it is going to be stored.
+         *
+         * @throws PermanentFailure if its type replaces theirs
+         */
+        void checkRow(StateSpec<?> state, Object row);
+
+        /** Emits a value at once, with the key and the timestamp of the record. */
+        void passOn(Object value);
+    }
+
+    /**
+     * Examines a record before it is stored. An exception refuses the record while no snapshot has it, so a corrected
+     * program does not meet it again in the state.
+     *
+     * @param side 0 for the left or only input, and 1 for the right input
+     * @return false if the record needs no further processing
+     */
+    default boolean admit(int side, Object record, Entrance entrance) {
+        return true;
+    }
+
+    /** Returns the states that hold rows of a table, whose type must not change between two runs. */
+    default List<StateSpec<?>> rowStates() {
+        return List.of();
+    }
+
+    /** Returns whether a record of this input has the same effect after later records of its key as before them. */
+    default boolean toleratesOvertaking(int side) {
+        return false;
+    }
+
+    /** Returns whether {@link #onRestored} has to be called. */
+    default boolean visitsRestoredKeys() {
+        return false;
+    }
+
+    /** Is called for each restored key at the first watermark, which is the time of the call. It must not emit. */
+    default void onRestored(ProcessContext<?, ?> context) {}
+}

@@ -1,0 +1,44 @@
+package dev.gyre.stream.process;
+
+import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.operator.NoticeSource;
+import dev.gyre.stream.operator.Operator;
+
+/** The kinds of record that a {@link ProcessOperator} reports in the job's status. */
+enum Irregularity {
+    DROPPED("were late and were dropped", "wait longer with maxOutOfOrderness(…), or divert them with lateTo(…)"),
+    DELIVERED(
+            "were late and were processed out of order",
+            "wait longer with maxOutOfOrderness(…), and with idleAfter(…) if a source has it"),
+    OVERTAKEN(
+            "arrived after later records of their key had been released",
+            "the input was idle or had ended, so they were processed out of order. Wait longer with idleAfter(…)"),
+    UNKNOWN_ROW(
+            "changed a row that had never been added or added one twice",
+            "a function between the table and this operator has changed or is not deterministic, or the operator was"
+                    + " added later. Rename the table and the operators after it, and read its input again"),
+    NULL("were null and were dropped", "an earlier release has stored them. Remove such records with a filter");
+
+    private final String what;
+    private final String advice;
+
+    Irregularity(String what, String advice) {
+        this.what = what;
+        this.advice = advice;
+    }
+
+    /** The number of records of one kind, and the last of them. */
+    record Tally(long count, long lastTime, long watermark) {
+        Tally plus(Tally later) {
+            return new Tally(count + later.count, later.lastTime, later.watermark);
+        }
+    }
+
+    NoticeSource.Notice notice(Tally tally) {
+        var last = tally.lastTime == Operator.NO_TIME
+                ? ""
+                : ", most recently one with timestamp " + EventTime.instant(tally.lastTime);
+        var at = tally.watermark == Operator.NO_TIME ? "" : " at watermark " + EventTime.instant(tally.watermark);
+        return new NoticeSource.Notice(tally.count, what + last + at + ": " + advice);
+    }
+}

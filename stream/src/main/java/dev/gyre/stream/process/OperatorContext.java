@@ -1,0 +1,39 @@
+package dev.gyre.stream.process;
+
+import dev.gyre.stream.api.ProcessContext;
+
+/** The part of a process function's context that only {@linkplain BuiltInFunction built-in functions} use. */
+public interface OperatorContext {
+    /** Returns the full context of a call. */
+    static OperatorContext of(ProcessContext<?, ?> context) {
+        return (OperatorContext) context;
+    }
+
+    /**
+     * Returns the watermark of the operator. Unlike {@link ProcessContext#watermark}, it does not include the time up to
+     * which the current key has been processed ahead of it.
+     */
+    long inputWatermark();
+
+    /** Returns the lowest timestamp that keeps an output both on time and behind the earlier outputs of its key. */
+    long earliestOutputTime();
+
+    /** Returns whether the watermark has yet to reach the current call, because the input is idle or has ended. */
+    boolean isAheadOfWatermark();
+
+    /** Returns whether the current call is caused by the end of the input. */
+    boolean isCausedByEnd();
+
+    /** Keeps the timer that is firing {@linkplain #isAheadOfWatermark ahead of the watermark}, so that it fires again. */
+    void postponeTimer();
+
+    /**
+     * Counts the current record as late, and diverts it if its input has a stream for late records.
+     *
+     * @param side 0 for the left or only input, and 1 for the right input
+     */
+    void late(int side, Object record);
+
+    /** Reports that the current record does not continue the changes of its row that this operator has received. */
+    void reportUnknownRow();
+}
