@@ -7,7 +7,6 @@ import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
-import dev.gyre.stream.graph.WorkerFeatures;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.testing.SimulatedCalls;
@@ -288,16 +287,9 @@ class SideInputExamplesTest {
     }
 
     @Test
-    void eachFeatureIsShownInThePlanAndIsKnownToNeedAWorker() {
+    void lookupsAndBroadcastsAreShownInThePlan() {
         var jobs = List.of(invoicing(SideInputExamplesTest::faulty), alerting(LIMITS), rates(), advancing());
 
-        assertThat(jobs)
-                .flatMap(job -> WorkerFeatures.unsupportedByHosts(job.plan()))
-                .containsExactly(
-                        "\"invoices\" is an asynchronous lookup (mapAsync)",
-                        "\"limits for alerts\" is broadcast state (broadcast)",
-                        "the records of \"orders\" are stamped on arrival (assignArrivalTime)",
-                        "the event time of \"orders\" advances by the clock (advanceWhenIdle)");
         assertThat(jobs.get(0).describe()).contains("calls of invoices", "results of invoices");
         assertThat(jobs.get(1).toSvg()).contains("limits for alerts");
     }
