@@ -8,6 +8,7 @@ import dev.gyre.stream.hosted.HostedStage;
 import dev.gyre.stream.manifest.Manifest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.flink.api.common.operators.MailboxExecutor;
@@ -24,22 +25,26 @@ import org.jspecify.annotations.Nullable;
 /**
  * The Flink operator for a stage that follows an exchange or a union. It has one input per edge, so that it sees each
  * edge end.
+ *
+ * <p>A stage with {@code mapAsync} applies backpressure by not returning from a batch until it has room for it. It processes
+ * the task's mailbox meanwhile, through which answers and timeouts arrive. No checkpoint can begin there, because Flink
+ * gives that mail a lower priority than an operator's.
  */
 @SuppressWarnings("serial") // see StageOperator
-final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
-        implements MultipleInputStreamOperator<StageMessage>, BoundedMultiInput {
-    private static final long NANOS_A_MILLI = 1_000_000;
-
+sealed class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
+        implements MultipleInputStreamOperator<StageMessage>, BoundedMultiInput permits ResultStageOperator {
     @SuppressWarnings("rawtypes") // Flink's signatures are raw
     private final List<Input> inputs = new ArrayList<>();
 
     private final MailboxExecutor mailbox;
+    private final WakeUps wakeUps;
     private @Nullable KeyGroupState groups;
-    private long wakeAt = Long.MAX_VALUE;
+    private HostedStage.@Nullable GroupStore store;
 
     ExchangeStageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage) {
         super(parameters, stage, stage.root().inputs().size());
         mailbox = parameters.getMailboxExecutor();
+        wakeUps = new WakeUps(mailbox, this::wake);
         for (int i = 0; i < stage.root().inputs().size(); i++) {
             inputs.add(new Port(i));
         }
@@ -47,7 +52,7 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
 
     @Override
     HostedExchangeStage createStage(Job job, Plan.StagePlan own, HostedStage.Site site) {
-        return new HostedExchangeStage(job.plan(), own, job.types(), site, this::send);
+        return new HostedExchangeStage(job.plan(), own, job.types(), site, this::send, wakeUps::now);
     }
 
     @Override
@@ -60,13 +65,26 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
         var state =
                 new KeyGroupState(context.getKeyedStateStore(), this::setCurrentKey, site.assignment(), site.worker());
         groups = state;
-        made.restore(state, stored, signatures().restored(), site);
-        // If all windows and timers are new, the watermark of their predecessors must not make their records late.
-        if (stored.isEmpty()
-                || made.timedOperatorNames().stream().anyMatch(stored.get().operators()::containsKey)) {
+        var all = BroadcastMapState.around(state, jobStage(), context.getOperatorStateStore());
+        store = all;
+        made.restore(all, stored, signatures().restored(), site);
+        if (made.acceptsWatermarkOf(stored)) {
             made.restoreWatermark(state.watermark());
         } else {
             state.clearWatermark();
+        }
+    }
+
+    @Override
+    public void open() throws Exception {
+        super.open();
+        wakeUps.now(); // restored records may wait for calls
+        int index = jobStage().index();
+        for (var source : jobStage().all()) {
+            if (source.followedStages().contains(index)) {
+                var feedback = feedbackTo(source);
+                every(WatermarkFeedback.INTERVAL_MILLIS, () -> feedback.exchange(Map.of(index, stage().watermark())));
+            }
         }
     }
 
@@ -76,9 +94,12 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
         return inputs;
     }
 
-    private void take(int input, StageMessage.Sent sent) throws Exception {
+    final void take(int input, StageMessage.Sent sent) throws Exception {
         countReceived(sent.records());
         run(() -> {
+            while (sent.records() > 0 && stage().isBacklogged()) {
+                mailbox.yield();
+            }
             stage().offer(input, sent.sender(), sent.item());
             work();
         });
@@ -91,7 +112,7 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
             awaitSinks();
             hasMore = stage().step(System::nanoTime);
         }
-        wakeInTime();
+        wakeUps.at(stage().wakeAt());
     }
 
     /**
@@ -106,22 +127,12 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
         }
     }
 
-    /** Schedules the timers that fire while all input is idle, unless an earlier call is pending. */
-    private void wakeInTime() {
-        long at = stage().wakeAt();
-        if (at >= wakeAt) {
-            return;
+    /** Handles answers, timeouts, and the timers that fire while all input is idle. */
+    private void wake() throws Exception {
+        if (!isStopping()) {
+            run(this::work);
+            flushSoon();
         }
-        wakeAt = at;
-        var clock = getProcessingTimeService();
-        long millis = Math.max(1, Math.ceilDiv(at - System.nanoTime(), NANOS_A_MILLI));
-        var unused = clock.registerTimer(clock.getCurrentProcessingTime() + millis, time -> {
-            if (wakeAt == at) { // otherwise an earlier call has replaced this one
-                wakeAt = Long.MAX_VALUE;
-                run(this::work);
-                flushSoon();
-            }
-        });
     }
 
     @Override
@@ -140,15 +151,24 @@ final class ExchangeStageOperator extends StageOperator<HostedExchangeStage>
         run(() -> {
             stage().endInput(input - 1);
             work();
+            flushSoon();
+            while (stage().isDraining()) {
+                mailbox.yield();
+            }
         });
     }
 
     @Override
     public void snapshotState(StateSnapshotContext context) throws Exception {
         super.snapshotState(context);
-        var state = Objects.requireNonNull(groups);
-        run(() -> signatures().update(stage().saveState(state)));
-        state.setWatermark(stage().watermark());
+        run(() -> signatures().update(stage().saveState(Objects.requireNonNull(store))));
+        Objects.requireNonNull(groups).setWatermark(stage().watermark());
+    }
+
+    @Override
+    public void close() throws Exception {
+        wakeUps.close();
+        super.close();
     }
 
     /** One input. Gyre's watermarks arrive among its records; Flink's are only forwarded for the web interface. */

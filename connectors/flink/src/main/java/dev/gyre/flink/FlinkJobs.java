@@ -5,6 +5,7 @@ import dev.gyre.stream.hosted.HostedSourceStage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.typeinfo.Types;
@@ -15,6 +16,7 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 import org.apache.flink.streaming.api.graph.StreamGraphHasherV2;
 import org.apache.flink.streaming.api.transformations.KeyedMultipleInputTransformation;
+import org.apache.flink.streaming.api.transformations.OneInputTransformation;
 import org.apache.flink.streaming.api.transformations.PartitionTransformation;
 import org.apache.flink.streaming.api.transformations.SideOutputTransformation;
 import org.apache.flink.streaming.runtime.partitioner.ForwardPartitioner;
@@ -61,7 +63,7 @@ public final class FlinkJobs {
      * @param environment the environment, with its parallelism already set
      * @throws IllegalArgumentException if the definition is not serializable, the job starts from a Gyre savepoint or
      *     has more than 32,768 key groups, the parallelism exceeds the number of key groups, or operator chaining is
-     *     disabled; or, naming the operator, if the job has broadcast state, an asynchronous lookup or clock time
+     *     disabled
      */
     public static void add(JobDefinition definition, StreamExecutionEnvironment environment) {
         var shared = PerProcessJob.of(definition);
@@ -88,7 +90,7 @@ public final class FlinkJobs {
         }
         if (!environment.isChainingEnabled()) {
             throw refused(
-                    "operator chaining is disabled, but a source must share a task with the operators that follow it");
+                    "operator chaining is disabled, but a source or a mapAsync must share a task with the operators that follow it");
         }
     }
 
@@ -105,7 +107,7 @@ public final class FlinkJobs {
     }
 
     private void add(JobStage stage) {
-        var operator = stage.isSource() ? source(stage) : exchange(stage);
+        var operator = stage.isSource() ? source(stage) : stage.followsLookup() ? results(stage) : exchange(stage);
         operator.setUid(stage.uid());
         // Flink restores from this id if the savepoint has it, and stores new checkpoints under the uid.
         stage.formerUid()
@@ -155,6 +157,19 @@ public final class FlinkJobs {
             operator.addInput(
                     senders.get(stage.plan().firstEdge() + i), message -> 0); // the operator chooses the key itself
         }
+        environment.addOperator(operator);
+        return operator;
+    }
+
+    private Transformation<StageMessage> results(JobStage stage) {
+        var operator = new OneInputTransformation<>(
+                Objects.requireNonNull(senders.get(stage.plan().firstEdge())),
+                stage.root().name(),
+                new StageOperatorFactory(stage),
+                type,
+                environment.getParallelism());
+        operator.setStateKeySelector(message -> 0); // the operator chooses the key itself
+        operator.setStateKeyType(Types.INT);
         environment.addOperator(operator);
         return operator;
     }

@@ -4,6 +4,7 @@ import dev.gyre.stream.Job;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.StageTraits;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.hosted.HostedSourceStage;
 import dev.gyre.stream.hosted.HostedStage;
@@ -89,6 +90,28 @@ record JobStage(PerProcessJob shared, int index) implements Serializable {
         return job().name() + "/source " + root().name();
     }
 
+    /** Returns whether the stage makes the calls of {@code mapAsync}. */
+    boolean isLookup() {
+        return StageTraits.isLookup(root());
+    }
+
+    /** Returns whether the stage receives the results of {@code mapAsync}, and is chained to the stage of its calls. */
+    boolean followsLookup() {
+        return StageTraits.followsLookup(root());
+    }
+
+    /** Returns whether the stage stamps records with the time of their arrival. */
+    boolean hasArrivalTime() {
+        return StageTraits.hasArrivalTime(job().plan(), plan());
+    }
+
+    /** Returns the indexes of the stages whose watermarks this source waits for before it advances while idle. */
+    List<Integer> followedStages() {
+        return StageTraits.nextExchanges(job().plan(), plan()).values().stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
     /** Returns all stages of the job. */
     List<JobStage> all() {
         return job().plan().stages().stream()
@@ -124,8 +147,9 @@ record JobStage(PerProcessJob shared, int index) implements Serializable {
     }
 
     private boolean isLocal(Vertex root) {
-        return job().plan().stages().stream()
-                .anyMatch(stage -> stage.root().equals(root) && stage.kind() == IntakeKind.LOCAL);
+        return StageTraits.followsLookup(root)
+                || job().plan().stages().stream()
+                        .anyMatch(stage -> stage.root().equals(root) && stage.kind() == IntakeKind.LOCAL);
     }
 
     /** Returns everything downstream of a vertex, depth first, up to and including the roots of other stages. */

@@ -77,7 +77,7 @@ final class KeyGroupState implements HostedStage.GroupStore {
     }
 
     /**
-     * Returns the lowest stored watermark of this subtask's key groups, or {@link Operator#NO_TIME} if there is none.
+     * Returns the lowest stored watermark of this subtask's key groups, or {@link Operator#NO_TIME} if one of them has none.
      */
     long watermark() {
         long least = Long.MAX_VALUE;
@@ -86,13 +86,13 @@ final class KeyGroupState implements HostedStage.GroupStore {
                 selector.accept(keys[group]);
                 try {
                     var known = watermark.value();
-                    least = known == null ? least : Math.min(least, known);
+                    least = Math.min(least, known == null ? Operator.NO_TIME : known);
                 } catch (IOException e) {
                     throw new UncheckedIOException("Flink cannot read the stored watermark", e);
                 }
             }
         }
-        return least == Long.MAX_VALUE ? Operator.NO_TIME : least;
+        return least;
     }
 
     void clearWatermark() {

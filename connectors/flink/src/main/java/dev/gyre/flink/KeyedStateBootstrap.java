@@ -35,11 +35,12 @@ final class KeyedStateBootstrap extends KeyedStateBootstrapFunction<Integer, Lon
     public void initializeState(FunctionInitializationContext context) throws Exception {
         var state = stored.readShare(getRuntimeContext().getTaskInfo());
         var read = new TreeMap<String, TreeMap<Integer, byte[]>>();
-        var signatures = state.copy(stored.stage().plan(), new Copy(read));
+        var store = context.getOperatorStateStore();
+        var signatures =
+                state.copy(stored.stage().plan(), BroadcastMapState.around(new Copy(read), stored.stage(), store));
         groups = read;
         watermark = state.watermark(stored.stage().plan());
 
-        var store = context.getOperatorStateStore();
         store.getListState(PreparedOutputCodec.descriptor()).update(stored.prepared(state));
         new ManifestState(stored.stage(), store).update();
         new SignatureState(stored.stage(), store).update(signatures);

@@ -15,7 +15,7 @@ import org.apache.flink.state.api.functions.StateBootstrapFunction;
 
 /**
  * Writes state without keys to a Flink savepoint: either a source's positions, in the form that Flink's source operator
- * reads, or the manifest and the prepared output of a source stage.
+ * reads, or the manifest, the prepared output and the arrival time of a source stage.
  */
 final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
     @Serial
@@ -48,7 +48,11 @@ final class OperatorStateBootstrap extends StateBootstrapFunction<Long> {
         var list = context.getOperatorStateStore().getListState(descriptor);
         var task = getRuntimeContext().getTaskInfo();
         if (kind == Kind.PREPARED) {
-            list.update(stored.prepared(stored.readShare(task)));
+            var share = stored.readShare(task);
+            list.update(stored.prepared(share));
+            if (stored.stage().hasArrivalTime()) {
+                new ArrivalTimeState(context.getOperatorStateStore()).update(share.arrivalTime());
+            }
             new ManifestState(stored.stage(), context.getOperatorStateStore()).update();
         } else if (task.getIndexOfThisSubtask() == 0) {
             list.update(positions());

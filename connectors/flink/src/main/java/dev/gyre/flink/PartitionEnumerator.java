@@ -6,6 +6,7 @@ import dev.gyre.stream.hosted.HostedSourceStage;
 import java.io.Serial;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Partitions that the source does not select stay here with their positions, because the state of a reader is lost
  * when it finishes.
+ *
+ * <p>If the source stamps records on arrival, each reader also reports its restored time, and learns the highest of all
+ * before it gets a partition; see {@link ArrivalTimeState}.
  */
 final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, PartitionEnumeratorState> {
     /** How soon a source is asked again that cannot list its partitions yet. */
@@ -36,6 +40,7 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
 
     private final String name;
     private final Source<?> source;
+    private final boolean hasArrivalTime;
     private final SplitEnumeratorContext<PartitionSplit> context;
     /** Confined to the thread that lists. */
     private final WarningLog warnings;
@@ -52,6 +57,9 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
      * contain it.
      */
     private final TreeMap<String, Long> forgotten = new TreeMap<>();
+
+    /** The arrival time of each reader that has reported one since it registered. */
+    private final TreeMap<Integer, Long> arrivalTimes = new TreeMap<>();
 
     private final TreeSet<Integer> served = new TreeSet<>();
     private int turn;
@@ -71,20 +79,29 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
         private static final long serialVersionUID = 1L;
     }
 
+    /** An event with a reader's restored arrival time, or in the other direction with the highest of all readers. */
+    record ArrivalTime(long nanos) implements SourceEvent {
+        @Serial
+        private static final long serialVersionUID = 1L;
+    }
+
     /**
      * Creates an enumerator.
      *
      * @param name the name of the source
+     * @param hasArrivalTime whether the source's records are stamped on arrival
      * @param before the state from the checkpoint
      */
     PartitionEnumerator(
             String name,
             Source<?> source,
+            boolean hasArrivalTime,
             SplitEnumeratorContext<PartitionSplit> context,
             PartitionEnumeratorState before,
             WarningLog warnings) {
         this.name = name;
         this.source = source;
+        this.hasArrivalTime = hasArrivalTime;
         this.context = context;
         this.warnings = warnings;
         hasFirstListing = before.hasFirstListing();
@@ -139,6 +156,7 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     @Override
     public void addReader(int reader) {
         served.remove(reader);
+        arrivalTimes.remove(reader);
         ReaderInfo info = context.registeredReaders().get(reader);
         if (info != null) {
             List<PartitionSplit> had = info.getReportedSplitsOnRegistration();
@@ -146,6 +164,14 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
             had.stream().filter(this::takeBack).forEach(split -> waiting(reader).put(split.name(), split));
         }
         assign();
+    }
+
+    @Override
+    public void handleSourceEvent(int reader, SourceEvent event) {
+        if (event instanceof ArrivalTime(long nanos)) {
+            arrivalTimes.put(reader, nanos);
+            assign();
+        }
     }
 
     /**
@@ -174,7 +200,9 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
 
     private void assign() {
         int readers = context.currentParallelism();
-        if (!isListed || context.registeredReaders().size() < readers) {
+        if (!isListed
+                || context.registeredReaders().size() < readers
+                || (hasArrivalTime && arrivalTimes.size() < readers)) {
             return;
         }
         if (!source.remembersPartitions()) {
@@ -212,6 +240,9 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     }
 
     private void serve(int reader) {
+        if (hasArrivalTime && !served.contains(reader)) {
+            context.sendEventToSourceReader(reader, new ArrivalTime(Collections.max(arrivalTimes.values())));
+        }
         var own = waiting.remove(reader);
         if (own != null && !own.isEmpty()) {
             context.assignSplits(new SplitsAssignment<>(Map.of(reader, List.copyOf(own.values()))));

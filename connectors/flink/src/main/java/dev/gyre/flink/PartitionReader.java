@@ -11,6 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.apache.flink.api.connector.source.ReaderOutput;
 import org.apache.flink.api.connector.source.SourceEvent;
@@ -30,6 +31,7 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
 
     private final SourceMetrics metrics;
     private final LongSupplier clock;
+    private final Consumer<PartitionEnumerator.ArrivalTime> arrivalReports;
     /** The splits that have arrived before the first poll, by name. */
     private final TreeMap<String, PartitionSplit> early = new TreeMap<>();
     /** The names of all splits that have arrived before the first poll, including those that were forgotten again. */
@@ -47,8 +49,15 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
     private boolean hasAll;
     private boolean isUnreported;
 
-    /** Creates a reader. {@code clock} is like {@link System#nanoTime}. */
-    PartitionReader(SourceMetrics metrics, LongSupplier clock) {
+    /**
+     * Creates a reader.
+     *
+     * @param clock is like {@link System#nanoTime}
+     * @param arrivalReports receives the stage's restored arrival time, for the enumerator
+     */
+    PartitionReader(
+            SourceMetrics metrics, LongSupplier clock, Consumer<PartitionEnumerator.ArrivalTime> arrivalReports) {
+        this.arrivalReports = arrivalReports;
         this.metrics = metrics;
         this.clock = clock;
     }
@@ -68,6 +77,7 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
     private void connect(ReaderOutput<StageMessage> out) {
         out.collect(new StageMessage.Connect(operator -> chained = operator, metrics::update));
         metrics.emitted(0);
+        arrivalReports.accept(new PartitionEnumerator.ArrivalTime(stage().arrivalTime()));
         outputs = new SplitOutputs(out);
         early.values().forEach(this::open);
         earlyNames.stream().filter(name -> !early.containsKey(name)).forEach(outputs()::release);
@@ -108,6 +118,8 @@ final class PartitionReader implements SourceReader<StageMessage, PartitionSplit
     public void handleSourceEvents(SourceEvent event) {
         if (event instanceof PartitionEnumerator.Unlisted(var partitions)) {
             partitions.forEach(this::forget);
+        } else if (event instanceof PartitionEnumerator.ArrivalTime(long highest)) {
+            stage().raiseArrivalTime(highest); // it answers this reader's report, so the stage is connected
         }
         isListed |= event instanceof PartitionEnumerator.Listed;
         wake();

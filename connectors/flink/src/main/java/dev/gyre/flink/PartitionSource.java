@@ -23,7 +23,10 @@ record PartitionSource(JobStage stage)
 
     @Override
     public SourceReader<StageMessage, PartitionSplit> createReader(SourceReaderContext context) {
-        return new PartitionReader(new SourceMetrics(context.metricGroup()), System::nanoTime);
+        return new PartitionReader(
+                new SourceMetrics(context.metricGroup()),
+                System::nanoTime,
+                stage.hasArrivalTime() ? context::sendSourceEventToCoordinator : unneeded -> {});
     }
 
     @Override
@@ -38,6 +41,7 @@ record PartitionSource(JobStage stage)
         return new PartitionEnumerator(
                 stage.root().name(),
                 stage.source(),
+                stage.hasArrivalTime(),
                 context,
                 before,
                 new WarningLog(stage.job().name()));

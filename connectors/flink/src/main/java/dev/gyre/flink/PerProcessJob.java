@@ -1,7 +1,6 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.Job;
-import dev.gyre.stream.graph.WorkerFeatures;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.io.Serial;
@@ -45,8 +44,7 @@ final class PerProcessJob implements Serializable {
     /**
      * Builds a job in the process that submits it.
      *
-     * @throws IllegalArgumentException if the definition is not serializable, or the job starts from a savepoint or has
-     *     an operator that only Gyre's own workers can run
+     * @throws IllegalArgumentException if the definition is not serializable, or the job starts from a savepoint
      */
     static PerProcessJob of(JobDefinition definition) {
         try {
@@ -65,12 +63,6 @@ final class PerProcessJob implements Serializable {
             throw new IllegalArgumentException("job \"" + job.name()
                     + "\" starts from a Gyre savepoint, which Flink cannot read. Remove startingFrom,"
                     + " and convert the savepoint with FlinkSavepoints.add");
-        }
-        var unsupported = WorkerFeatures.unsupportedByHosts(job.plan());
-        if (!unsupported.isEmpty()) {
-            throw new IllegalArgumentException("job \"" + job.name() + "\" cannot run on Flink: "
-                    + String.join("; ", unsupported)
-                    + ". Only Gyre's own workers support this: run the job as a LocalJob or a ClusterJob");
         }
         return new PerProcessJob(definition, job);
     }

@@ -5,11 +5,18 @@ import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.hosted.HostedSourceStage;
 import dev.gyre.stream.hosted.HostedStage;
+import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.SourceSample;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.apache.flink.runtime.state.StateInitializationContext;
+import org.apache.flink.runtime.state.StateSnapshotContext;
 import org.apache.flink.streaming.api.operators.BoundedOneInput;
 import org.apache.flink.streaming.api.operators.OneInputStreamOperator;
 import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
@@ -17,6 +24,7 @@ import org.apache.flink.streaming.api.watermark.Watermark;
 import org.apache.flink.streaming.runtime.streamrecord.LatencyMarker;
 import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
 import org.apache.flink.streaming.runtime.watermarkstatus.WatermarkStatus;
+import org.jspecify.annotations.Nullable;
 
 /** The Flink operator for the stage that begins with a source. It is chained to the {@link PartitionReader} of that. */
 @SuppressWarnings("serial") // see StageOperator
@@ -27,6 +35,8 @@ final class SourceStageOperator extends StageOperator<HostedSourceStage>
 
     private final boolean hasSinksBehindExchanges;
     private Consumer<SourceSample> onSample = sample -> {};
+    /** Null if the stage does not stamp records on arrival. */
+    private @Nullable ArrivalTimeState arrivalTime;
 
     SourceStageOperator(StreamOperatorParameters<StageMessage> parameters, JobStage stage) {
         super(parameters, stage, 1);
@@ -36,7 +46,45 @@ final class SourceStageOperator extends StageOperator<HostedSourceStage>
 
     @Override
     HostedSourceStage createStage(Job job, Plan.StagePlan own, HostedStage.Site site) {
-        return new HostedSourceStage(job.plan(), own, job.types(), site, this::send);
+        return new HostedSourceStage(
+                job.plan(), own, job.types(), site, this::send, SourceStageOperator::wallClockNanos);
+    }
+
+    private static long wallClockNanos() {
+        return ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
+    }
+
+    @Override
+    void restore(
+            HostedSourceStage made,
+            HostedStage.Site site,
+            Optional<Manifest> stored,
+            StateInitializationContext context)
+            throws Exception {
+        if (jobStage().hasArrivalTime()) {
+            arrivalTime = new ArrivalTimeState(context.getOperatorStateStore());
+            made.raiseArrivalTime(arrivalTime.restored());
+        }
+    }
+
+    @Override
+    public void open() throws Exception {
+        super.open();
+        if (!jobStage().followedStages().isEmpty()) {
+            var feedback = feedbackTo(jobStage());
+            every(WatermarkFeedback.INTERVAL_MILLIS, () -> {
+                feedback.watermarks().forEach(stage()::reportDownstream);
+                feedback.exchange(Map.of());
+            });
+        }
+    }
+
+    @Override
+    public void snapshotState(StateSnapshotContext context) throws Exception {
+        super.snapshotState(context);
+        if (arrivalTime != null) {
+            arrivalTime.update(stage().arrivalTime());
+        }
     }
 
     @Override

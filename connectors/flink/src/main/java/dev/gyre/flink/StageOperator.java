@@ -23,6 +23,7 @@ import org.apache.flink.runtime.metrics.groups.TaskIOMetricGroup;
 import org.apache.flink.runtime.state.CheckpointStreamFactory;
 import org.apache.flink.runtime.state.StateInitializationContext;
 import org.apache.flink.runtime.state.StateSnapshotContext;
+import org.apache.flink.runtime.taskexecutor.GlobalAggregateManager;
 import org.apache.flink.streaming.api.operators.AbstractStreamOperatorV2;
 import org.apache.flink.streaming.api.operators.OperatorSnapshotFutures;
 import org.apache.flink.streaming.api.operators.StreamOperatorParameters;
@@ -58,6 +59,11 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     private final Optional<String> endlessSource;
 
     private final TaskIOMetricGroup taskMetrics;
+    // The metrics of a task count only the records that enter and leave its chain.
+    private final boolean isChainedToPrevious;
+    private final boolean isChainedToNext;
+
+    private final GlobalAggregateManager jobManager;
     private final FullSinks fullSinks;
     private final WarningLog warnings;
     private final TreeMap<Integer, OutputTag<StageMessage>> outputs = new TreeMap<>();
@@ -87,8 +93,11 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
                 .findFirst();
         var task = parameters.getContainingTask().getEnvironment();
         taskMetrics = task.getMetricGroup().getIOMetricGroup();
+        isChainedToPrevious = stage.isSource() || stage.followsLookup();
+        isChainedToNext = stage.isLookup();
+        jobManager = task.getGlobalAggregateManager();
         fullSinks = new FullSinks(
-                task.getGlobalAggregateManager(),
+                jobManager,
                 job.name(),
                 "subtask " + task.getTaskInfo().getIndexOfThisSubtask() + " of stage " + stage.index(),
                 Thread::startVirtualThread);
@@ -106,6 +115,26 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
 
     final FullSinks fullSinks() {
         return fullSinks;
+    }
+
+    final JobStage jobStage() {
+        return jobStage;
+    }
+
+    /** Returns whether the job stops with the snapshot that has been taken, so that nothing more may be emitted. */
+    final boolean isStopping() {
+        return isStopping;
+    }
+
+    /** Creates this subtask's endpoint for the watermarks that {@code source} waits for while it is idle. */
+    final WatermarkFeedback feedbackTo(JobStage source) {
+        return new WatermarkFeedback(
+                jobManager, source.sourceUid(), getRuntimeContext().getTaskInfo(), Thread::startVirtualThread);
+    }
+
+    /** Runs {@code work} on the task's thread at an interval. */
+    final void every(long millis, Work work) {
+        var unused = getProcessingTimeService().scheduleWithFixedDelay(time -> run(work), millis, millis);
     }
 
     @Override
@@ -141,8 +170,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     @Override
     public void open() throws Exception {
         super.open();
-        var unused = getProcessingTimeService()
-                .scheduleWithFixedDelay(time -> run(this::monitor), MONITOR_MILLIS, MONITOR_MILLIS);
+        every(MONITOR_MILLIS, this::monitor);
     }
 
     final SignatureState signatures() {
@@ -150,12 +178,12 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     }
 
     /**
-     * Restores the stage's keyed state, if it has any.
+     * Restores the state that is specific to the kind of stage.
      *
      * @param stored the manifest in the checkpoint, if the stage has one
      */
-    void restore(S made, HostedStage.Site site, Optional<Manifest> stored, StateInitializationContext context)
-            throws Exception {}
+    abstract void restore(S made, HostedStage.Site site, Optional<Manifest> stored, StateInitializationContext context)
+            throws Exception;
 
     /** Code that calls the job's operators. */
     @FunctionalInterface
@@ -190,13 +218,15 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
 
     private void countOut(long records) {
         getMetricGroup().getIOMetricGroup().getNumRecordsOutCounter().inc(records);
-        taskMetrics.getNumRecordsOutCounter().inc(records);
+        if (!isChainedToNext) {
+            taskMetrics.getNumRecordsOutCounter().inc(records);
+        }
     }
 
     /** Counts the records of a message, which Flink has counted as one record. */
     final void countReceived(long records) {
         getMetricGroup().getIOMetricGroup().getNumRecordsInCounter().inc(records - 1);
-        if (!jobStage.isSource()) { // otherwise the task's input is that of the reader
+        if (!isChainedToPrevious) {
             taskMetrics.getNumRecordsInCounter().inc(records - 1);
         }
     }

@@ -23,15 +23,21 @@ final class StageOperatorFactory extends AbstractStreamOperatorFactory<StageMess
     }) // Flink expects the class that getStreamOperatorClass returns
     public <T extends StreamOperator<StageMessage>> T createStreamOperator(
             StreamOperatorParameters<StageMessage> parameters) {
+        if (stage.isSource()) {
+            return (T) new SourceStageOperator(parameters, stage);
+        }
         return (T)
-                (stage.isSource()
-                        ? new SourceStageOperator(parameters, stage)
+                (stage.followsLookup()
+                        ? new ResultStageOperator(parameters, stage)
                         : new ExchangeStageOperator(parameters, stage));
     }
 
     @Override
     @SuppressWarnings("rawtypes") // Flink's signature is raw
     public Class<? extends StreamOperator> getStreamOperatorClass(ClassLoader loader) {
-        return stage.isSource() ? SourceStageOperator.class : ExchangeStageOperator.class;
+        if (stage.isSource()) {
+            return SourceStageOperator.class;
+        }
+        return stage.followsLookup() ? ResultStageOperator.class : ExchangeStageOperator.class;
     }
 }

@@ -30,6 +30,16 @@
  * <p><b>State</b> lives on the heap. At each barrier, every key group that has changed is copied into Flink's keyed
  * state as one value. Any state backend therefore works, and the cost of a checkpoint depends on what has changed.
  *
+ * <p><b>Broadcasts</b> are sent to all subtasks like any other batches. One subtask stores the map as union state, from
+ * which all restore it.
+ *
+ * <p><b>Asynchronous lookups</b> keep their unanswered records in keyed state. Answers and timeouts reach the stage through
+ * the task's mailbox. The stage that receives the results is chained to it, so they are never serialized on the way.
+ *
+ * <p><b>Clock time</b> needs two things that Flink's channels do not carry, and both pass through the job manager. After a
+ * restart the enumerator distributes the highest arrival time; see {@code ArrivalTimeState}. A source that advances while it
+ * is idle learns the watermarks downstream from a global aggregate; see {@code WatermarkFeedback}.
+ *
  * <p><b>Changes of the program</b> are judged by the same comparison as on Gyre's own workers. Each stage stores the job's
  * manifest and the types of its state as operator state, and checks both when it is restored.
  *

@@ -6,17 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.io.Sinks;
-import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.io.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -143,39 +139,6 @@ class FlinkJobsTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("Path")
                 .hasMessageContaining("strings and numbers");
-    }
-
-    @Test
-    void refusesOperatorsThatNeedGyresWorkersByName() {
-        JobDefinition job = () -> Job.named("prices", flow -> {
-            var rules = flow.source("rules", Sources.range(0, 1)).broadcast("limits", rule -> rule);
-            flow.source("orders", Sources.range(0, 1))
-                    .mapAsync("price", 1, Duration.ofSeconds(1), CompletableFuture::completedFuture)
-                    .keyBy("order", order -> order)
-                    .<Long, Long, Long>process("check", rules, (order, limits, context) -> context.emit(order))
-                    .values()
-                    .discard();
-            flow.source("visits", Sources.range(0, 1)).assignArrivalTime().discard();
-            flow.source("ticks", Sources.range(0, 1))
-                    .assignTimestamps(tick -> tick)
-                    .advanceWhenIdle(Duration.ofSeconds(1))
-                    .inOrder()
-                    .discard();
-        });
-        var environment = FlinkCluster.environment(1);
-
-        List.<ThrowingCallable>of(
-                        () -> FlinkJobs.add(job, environment),
-                        () -> FlinkSavepoints.add(job, folder, "unused", environment))
-                .forEach(call -> assertThatThrownBy(call)
-                        .isInstanceOf(IllegalArgumentException.class)
-                        .hasMessageContainingAll(
-                                "job \"prices\" cannot run on Flink",
-                                "\"price\" is an asynchronous lookup",
-                                "\"limits for check\" is broadcast state",
-                                "\"visits\" are stamped on arrival",
-                                "\"ticks\" advances by the clock"));
-        assertThat(environment.getTransformations()).isEmpty();
     }
 
     @Test

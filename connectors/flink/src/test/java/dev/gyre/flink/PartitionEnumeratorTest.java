@@ -3,6 +3,7 @@ package dev.gyre.flink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.inOrder;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
@@ -38,6 +39,7 @@ class PartitionEnumeratorTest {
     private final Source<Object> source = mock(Source.class);
 
     private final List<String> warnings = new ArrayList<>();
+    private boolean hasArrivalTime;
     /** Lists the partitions again. */
     private Callable<?> listing = () -> null;
 
@@ -74,7 +76,8 @@ class PartitionEnumeratorTest {
     }
 
     private PartitionEnumerator started(PartitionEnumeratorState before) {
-        var enumerator = new PartitionEnumerator("source", source, context, before, new WarningLog(warnings::add));
+        var enumerator = new PartitionEnumerator(
+                "source", source, hasArrivalTime, context, before, new WarningLog(warnings::add));
         enumerator.start();
         return enumerator;
     }
@@ -100,6 +103,26 @@ class PartitionEnumeratorTest {
         comes(enumerator, 1);
         assertThat(all()).containsExactly("a", "b", "c");
         assertThat(given).hasSize(2);
+    }
+
+    @Test
+    void readersLearnTheHighestArrivalTimeBeforeTheyGetPartitions() {
+        hasArrivalTime = true;
+        var enumerator = started(PartitionEnumeratorState.NONE);
+        comes(enumerator, 0);
+        enumerator.handleSourceEvent(0, new PartitionEnumerator.ArrivalTime(99));
+        comes(enumerator, 0); // it has restarted, and its report no longer counts
+        comes(enumerator, 1);
+        enumerator.handleSourceEvent(1, new PartitionEnumerator.ArrivalTime(7));
+        assertThat(given).isEmpty();
+
+        enumerator.handleSourceEvent(0, new PartitionEnumerator.ArrivalTime(5));
+
+        var order = inOrder(context);
+        for (int reader = 0; reader < 2; reader++) {
+            order.verify(context).sendEventToSourceReader(reader, new PartitionEnumerator.ArrivalTime(7));
+            order.verify(context).assignSplits(any());
+        }
     }
 
     @Test

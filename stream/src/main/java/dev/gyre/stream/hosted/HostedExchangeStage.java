@@ -1,34 +1,62 @@
 package dev.gyre.stream.hosted;
 
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Intake;
 import dev.gyre.stream.exchange.IntakeKind;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.StageTraits;
+import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.stage.BufferDebloater;
 import dev.gyre.stream.stage.ExchangeStage;
+import dev.gyre.stream.stage.LookupStage;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.StageListener;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/** A hosted stage that begins with an exchange or a union. Its {@link Intake} merges the items of all senders. */
+/**
+ * A hosted stage that begins with an exchange or a union. Its {@link Intake} merges the items of all senders.
+ *
+ * <p>The results of {@code mapAsync} stay at their instance, and need not be serializable, so the host must pass them by
+ * reference. Their watermarks stay there too. Only a live rescale needs the same watermark at all instances: after a
+ * restart, each one starts from the lowest that is stored with its key groups, which precedes their unanswered records.
+ */
 public final class HostedExchangeStage extends HostedStage {
     private final Intake intake;
     private final ExchangeStage stage;
     private final List<Integer> senders;
 
-    /** Creates the operators of {@code plan}, which is a stage of {@code whole}, and opens its sinks. */
-    public HostedExchangeStage(Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender) {
-        super(whole, plan, types, site, sender);
-        senders = plan.kind() == IntakeKind.LOCAL
+    /**
+     * Creates the operators of {@code plan}, which is a stage of {@code whole}, and opens its sinks.
+     *
+     * @param wakeUp is run on any thread when a call of {@code mapAsync} has been answered, and must have {@link #step}
+     *     called
+     */
+    public HostedExchangeStage(
+            Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender, Runnable wakeUp) {
+        super(whole, plan, types, site, StageTraits.isLookup(plan.root()) ? onlyTo(site.worker(), sender) : sender);
+        senders = plan.kind() == IntakeKind.LOCAL || StageTraits.followsLookup(plan.root())
                 ? List.of(site.worker())
                 : site.assignment().workers();
-        stage = new ExchangeStage(plan, site.worker(), senders, chain(), new HostListener());
+        stage = LookupStage.isLookup(chain())
+                ? new LookupStage(plan, site.worker(), senders, chain(), new HostListener(), wakeUp)
+                : new ExchangeStage(plan, site.worker(), senders, chain(), new HostListener());
         intake = stage.intake();
+    }
+
+    private static Sender onlyTo(int own, Sender sender) {
+        return (edge, worker, item) -> {
+            if (worker == own) {
+                sender.send(edge, worker, item);
+            } else if (item instanceof Records) {
+                throw new InvariantViolation("worker " + own + " has results of a lookup for worker " + worker);
+            }
+        };
     }
 
     /** Ignores flow control, which the host provides, and rejects the events of Gyre's own snapshots and rescales. */
@@ -78,9 +106,28 @@ public final class HostedExchangeStage extends HostedStage {
         return intake.frontierBeforeEnd();
     }
 
-    /** Returns the names of the windows, joins and timers, to whose state the {@link #watermark} belongs. */
-    public List<String> timedOperatorNames() {
-        return List.copyOf(chain().timedOperatorNames());
+    /**
+     * Returns whether a stored {@link #watermark} applies to this stage. If all windows and timers are new, the watermark
+     * of their predecessors must not make their records late. Nor must it release the records that wait for a new
+     * broadcast.
+     *
+     * @param stored the manifest of the program that stored the watermark, if it has left one
+     */
+    public boolean acceptsWatermarkOf(Optional<Manifest> stored) {
+        var gate = chain().broadcastGate();
+        var owners = gate.map(List::of).orElseGet(chain()::timedOperatorNames);
+        return stored.map(manifest -> owners.stream().anyMatch(manifest.operators()::containsKey))
+                .orElse(gate.isEmpty());
+    }
+
+    /** Returns whether the stage has enough records that wait for calls. The host must not offer more meanwhile. */
+    public boolean isBacklogged() {
+        return stage instanceof LookupStage lookup && lookup.isBacklogged();
+    }
+
+    /** Returns whether the input has ended while records wait for calls. The host must not end the output meanwhile. */
+    public boolean isDraining() {
+        return stage instanceof LookupStage lookup && lookup.isDraining();
     }
 
     /** Returns when {@link #step} should be called even if nothing arrives, or {@link Long#MAX_VALUE} if never. */
@@ -110,7 +157,10 @@ public final class HostedExchangeStage extends HostedStage {
         senders.forEach(sender -> intake.offer(input, sender, new Item.End()));
     }
 
-    /** Processes one queued item or a part of it, and returns false if there is none. Check {@link #isReady} first. */
+    /**
+     * Processes one queued item or a part of it, or else calls and their answers. Returns false if there is nothing to do.
+     * Check {@link #isReady} first. Restored records may wait for calls, so also call this after a restore.
+     */
     public boolean step(LongSupplier clock) {
         try {
             return stage.processNext(clock);

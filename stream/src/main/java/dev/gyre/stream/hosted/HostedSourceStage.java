@@ -4,9 +4,12 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.StageTraits;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.operator.AbstractSourceOutput;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
+import dev.gyre.stream.operator.ArrivalClock;
+import dev.gyre.stream.operator.ArrivalStamper;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.stage.AdaptiveBatchSize;
@@ -38,17 +41,27 @@ public final class HostedSourceStage extends HostedStage {
     /** The generators by which the host aligns partitions: those that limit the drift, or all if none does. */
     private final List<AbstractWatermarkGenerator> aligned;
 
+    private final List<ArrivalStamper> stampers;
+    private final ArrivalClock arrivals;
     private final AdaptiveBatchSize batchSize = new AdaptiveBatchSize();
     private final TreeSet<String> paused = new TreeSet<>();
     private final List<String> newlyFinished = new ArrayList<>();
     private boolean mayBeIdle;
     private boolean hasSentIdle;
 
-    /** Creates the operators of {@code plan}, which is a stage of {@code whole}, and opens its sinks. */
-    public HostedSourceStage(Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender) {
+    /**
+     * Creates the operators of {@code plan}, which is a stage of {@code whole}, and opens its sinks.
+     *
+     * @param wallClock returns nanoseconds since 1970, for arrival times
+     */
+    public HostedSourceStage(
+            Plan whole, Plan.StagePlan plan, Types types, Site site, Sender sender, LongSupplier wallClock) {
         super(whole, plan, types, site, sender);
         this.head = chain().heads().getFirst();
         this.output = chain().sourceOutput(plan);
+        this.stampers = chain().stampers();
+        this.arrivals = new ArrivalClock(wallClock);
+        stampers.forEach(stamper -> stamper.setClock(arrivals));
         var limiting = chain().watermarkGenerators().stream()
                 .filter(generator -> generator.maxDrift() < Long.MAX_VALUE)
                 .toList();
@@ -69,6 +82,29 @@ public final class HostedSourceStage extends HostedStage {
             return source;
         }
         throw new InvariantViolation(plan.root() + " is not a source");
+    }
+
+    /** Returns the time of the arrival clock, which the host must store, or {@link Operator#NO_TIME} if it is unused. */
+    public long arrivalTime() {
+        return arrivals.time();
+    }
+
+    /**
+     * Makes all later arrival times greater than {@code reached}. After a restart, the host must pass the highest stored
+     * {@link #arrivalTime} of all instances before it opens a partition.
+     */
+    public void raiseArrivalTime(long reached) {
+        arrivals.raiseTo(reached);
+    }
+
+    /**
+     * Takes note of a recent {@link HostedExchangeStage#watermark} of one of the {@linkplain StageTraits#nextExchanges next
+     * exchanges}, without which event time does not advance while the source is idle.
+     *
+     * @param stage the index of that stage in the plan
+     */
+    public void reportDownstream(int stage, long watermark) {
+        downstream().reported(stage, watermark);
     }
 
     /**
@@ -114,18 +150,22 @@ public final class HostedSourceStage extends HostedStage {
     }
 
     /**
-     * Polls the next partition that may have records, and processes them.
+     * Polls the next partition that may have records, and processes them. Also emits the watermarks that are due by the
+     * clock.
      *
      * @param clock returns the current time, like {@link System#nanoTime}
      * @return whether there was such a partition. If not, call this method again at {@link #wakeAt}
      */
     public boolean read(LongSupplier clock) {
         try {
+            long now = clock.getAsLong();
+            for (var stamper : stampers) {
+                stamper.tick(now);
+            }
             if (partitions.isEmpty()) {
                 announceNoPartitions();
                 return false;
             }
-            long now = clock.getAsLong();
             if (chain().wakeAt() <= now) {
                 partitions.holdUnpolled(now, partition -> areIdle(chain().watermarkGenerators(), partition));
             }
@@ -221,7 +261,11 @@ public final class HostedSourceStage extends HostedStage {
     /** Returns when {@link #read} has work, which may be in the past, or {@link Long#MAX_VALUE} if never. */
     @Override
     public long wakeAt() {
-        return Math.min(partitions.wakeAt(), chain().wakeAt());
+        long earliest = Math.min(partitions.wakeAt(), chain().wakeAt());
+        for (var stamper : stampers) {
+            earliest = Math.min(earliest, stamper.wakeAt());
+        }
+        return earliest;
     }
 
     /** Ends the input, after the last partition has been finished. */

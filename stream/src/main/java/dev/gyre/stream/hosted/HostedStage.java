@@ -9,7 +9,9 @@ import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Records;
+import dev.gyre.stream.graph.Broadcasts;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.graph.StageTraits;
 import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.operator.ItemTransport;
@@ -39,6 +41,9 @@ import java.util.TreeMap;
  * <p>Not thread-safe.
  */
 public abstract sealed class HostedStage permits HostedSourceStage, HostedExchangeStage {
+    /** The key group as whose state the map of a broadcast is stored. */
+    public static final int BROADCAST_GROUP = 0;
+
     /** The credit of each receiver, in records. It is so large that no batch is ever cut short. */
     private static final int CREDIT = 1 << 28;
 
@@ -49,6 +54,7 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     private final OperatorChain chain;
     private final KeyGroupSaver saver;
     private final Outlets outlets;
+    private final DownstreamWatermarks downstream;
 
     /** The host's transport for items that leave a stage. */
     @FunctionalInterface
@@ -61,7 +67,10 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
         void send(int edge, int worker, Item item);
     }
 
-    /** The host's storage for the serialized state of key groups. */
+    /**
+     * The host's storage for the serialized state of key groups. An instance is restored from its own key groups, with one
+     * exception: each instance must get a copy of the {@link #BROADCAST_GROUP} of a broadcast.
+     */
     public interface GroupStore {
         /** Returns the state of an operator's key group, or nothing if it has none. */
         Optional<byte[]> get(String operator, int group);
@@ -94,7 +103,9 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
         this.manifest = whole.manifest();
         this.dropped = whole.dropped();
         this.restored = new RestoredState(types);
-        this.outlets = new Outlets(site.assignment.workers(), sender);
+        restored.readBroadcastsOf(whole);
+        this.downstream = new DownstreamWatermarks(StageTraits.nextExchanges(whole, plan));
+        this.outlets = new Outlets(site.assignment.workers(), sender, downstream);
         var maker = new OperatorChain.Factory(
                 whole,
                 whole.site(site.worker),
@@ -110,13 +121,14 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     }
 
     /** The transport behind the stage's outlets, which grants credit again as soon as it is used. */
-    private record Outlets(List<Integer> workers, Sender sender, TreeMap<Integer, Outlet> byEdge)
+    private record Outlets(
+            List<Integer> workers, Sender sender, DownstreamWatermarks downstream, TreeMap<Integer, Outlet> byEdge)
             implements ItemTransport {
         /** An outlet with, by worker, the number of records sent since the last grant. */
         record Outlet(ExchangeOutlet outlet, TreeMap<Integer, Integer> used) {}
 
-        Outlets(List<Integer> workers, Sender sender) {
-            this(workers, sender, new TreeMap<>());
+        Outlets(List<Integer> workers, Sender sender, DownstreamWatermarks downstream) {
+            this(workers, sender, downstream, new TreeMap<>());
         }
 
         void add(ExchangeOutlet outlet) {
@@ -133,10 +145,17 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
                     to.outlet.addCredit(worker, used);
                     to.used.remove(worker);
                 }
+            } else if (item instanceof Item.Epoch(long watermark)) {
+                downstream.sent(edge, watermark);
             }
             if (!(item instanceof Item.Barrier)) { // the host sends its own barriers
                 sender.send(edge, worker, item);
             }
+        }
+
+        @Override
+        public long downstreamWatermark(int edge) {
+            return downstream.at(edge);
         }
     }
 
@@ -147,6 +166,10 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
 
     final OperatorChain chain() {
         return chain;
+    }
+
+    final DownstreamWatermarks downstream() {
+        return downstream;
     }
 
     /** Returns the names of the operators with keyed state, in the same order at all workers. */
@@ -189,10 +212,19 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
                 }
             }
         }
+        if (Broadcasts.modeOf(plan.root()).isPresent() && site.assignment.owner(BROADCAST_GROUP) != site.worker) {
+            takeBroadcast(store, plan.root().name());
+        }
         restored.open(chain.keyedOperators(), site.assignment, site.worker);
         if (stored.filter(manifest::equals).isPresent()) {
             chain.keyedOperators().forEach(saver::markUnchanged);
         }
+    }
+
+    /** Reads the map of a broadcast at an instance that does not store it. */
+    private void takeBroadcast(GroupStore store, String name) {
+        store.get(name, BROADCAST_GROUP).ifPresent(map -> restored.add(new Section(name, BROADCAST_GROUP), map, true));
+        store.remove(name, BROADCAST_GROUP);
     }
 
     /**

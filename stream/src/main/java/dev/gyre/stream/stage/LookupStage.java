@@ -67,6 +67,16 @@ public final class LookupStage extends ExchangeStage {
         return chain.heads().getFirst() instanceof AsyncLookup;
     }
 
+    /** Returns whether so many records wait that a host, which grants no credit, must hold back further ones. */
+    public boolean isBacklogged() {
+        return lookup.queued() > ROUNDS_IN_FLIGHT * lookup.maxCalls();
+    }
+
+    /** Returns whether the input has ended, and the output has not. */
+    public boolean isDraining() {
+        return hasInputEnded && !isEnded;
+    }
+
     @Override
     public boolean processNext(LongSupplier clock) {
         boolean hadItem = super.processNext(clock);
@@ -105,7 +115,7 @@ public final class LookupStage extends ExchangeStage {
             }
             return true;
         }
-        if (hasInputEnded && head.downstreamWatermark() == Long.MAX_VALUE) {
+        if (hasInputEnded && lookup.queued() == 0 && head.downstreamWatermark() == Long.MAX_VALUE) {
             lookup.forwardEnd();
             isEnded = true;
         }

@@ -50,7 +50,8 @@ class HostedSourceStageTest {
             job.plan().stages().getFirst(),
             job.types(),
             new HostedStage.Site(Assignment.of(0, GROUPS, List.of(0)), 0, 0, new TreeMap<>(), SinkEnvironment.UNKNOWN),
-            (edge, to, item) -> sent(item));
+            (edge, to, item) -> sent(item),
+            () -> 0);
 
     private long nowNanos;
     /** The timestamp up to which the stage has declared its output complete. */

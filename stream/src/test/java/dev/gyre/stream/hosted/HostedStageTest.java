@@ -60,7 +60,7 @@ class HostedStageTest {
 
     private HostedExchangeStage counting() {
         return new HostedExchangeStage(
-                job.plan(), job.plan().stages().getLast(), job.types(), SITE, (edge, to, item) -> {});
+                job.plan(), job.plan().stages().getLast(), job.types(), SITE, (edge, to, item) -> {}, () -> {});
     }
 
     @BeforeEach
@@ -72,7 +72,8 @@ class HostedStageTest {
                 job.plan().stages().getFirst(),
                 job.types(),
                 SITE,
-                (edge, to, item) -> counting.offer(0, 0, item));
+                (edge, to, item) -> counting.offer(0, 0, item),
+                () -> 0);
         for (var partition : HostedSourceStage.source(reading.plan()).partitions()) {
             reading.open(partition, Optional.empty());
         }
