@@ -15,6 +15,7 @@ import org.apache.flink.configuration.RestOptions;
 import org.apache.flink.configuration.RestartStrategyOptions;
 import org.apache.flink.configuration.TaskManagerOptions;
 import org.apache.flink.runtime.execution.ExecutionState;
+import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.flink.runtime.minicluster.MiniCluster;
 import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
@@ -72,6 +73,16 @@ final class FlinkCluster implements AutoCloseable {
         var environment = environment(parallelism);
         FlinkJobs.add(job, environment);
         return environment.getStreamGraph();
+    }
+
+    /** Returns the graph of a job that starts from a savepoint, and takes checkpoints in quick succession. */
+    static StreamGraph resuming(JobDefinition job, int parallelism, String savepoint) {
+        var environment = environment(parallelism).enableCheckpointing(100);
+        environment.getCheckpointConfig().setMinPauseBetweenCheckpoints(100);
+        FlinkJobs.add(job, environment);
+        var graph = environment.getStreamGraph();
+        graph.setSavepointRestoreSettings(SavepointRestoreSettings.forPath(savepoint));
+        return graph;
     }
 
     JobID start(StreamGraph graph) throws Exception {

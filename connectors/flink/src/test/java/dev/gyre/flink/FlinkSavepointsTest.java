@@ -44,7 +44,7 @@ class FlinkSavepointsTest {
     /**
      * Settings with long timeouts, so that pauses of the process shared with Flink do not make a worker count as lost.
      */
-    private static final ClusterJob.Settings PATIENT = new ClusterJob.Settings(
+    static final ClusterJob.Settings PATIENT = new ClusterJob.Settings(
             3,
             3,
             Duration.ofHours(1),
@@ -92,15 +92,19 @@ class FlinkSavepointsTest {
             };
             host.startAll(Nothing.class, factory);
             FlinkCluster.until(() -> Gate.of(gate).isReached(GatedSource.PARTITIONS, records));
-            for (var request : List.of(
-                    new JobMessage.Asked(new Request.Suspend("stop")), new JobMessage.JobSavepoint(saved.toString()))) {
-                var reply = host.client(JobMessage.class)
-                        .call("n1", request, Duration.ofMinutes(1))
-                        .get();
-                assertThat(((JobMessage.Answered) reply.orThrow()).answer()).isInstanceOf(Answer.Done.class);
-            }
+            suspendAndSave(host, saved);
         }
         return saved;
+    }
+
+    static void suspendAndSave(LocalHost host, Path saved) throws Exception {
+        for (var request : List.of(
+                new JobMessage.Asked(new Request.Suspend("stop")), new JobMessage.JobSavepoint(saved.toString()))) {
+            var reply = host.client(JobMessage.class)
+                    .call("n1", request, Duration.ofMinutes(1))
+                    .get();
+            assertThat(((JobMessage.Answered) reply.orThrow()).answer()).isInstanceOf(Answer.Done.class);
+        }
     }
 
     sealed interface Nothing {

@@ -2,6 +2,7 @@ package dev.gyre.flink;
 
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A gate that lets a {@link GatedSource} read in steps, so that a test can take a checkpoint or kill a task manager
@@ -15,6 +16,9 @@ final class Gate {
     /** The read position of each partition, by name. */
     private final TreeMap<String, Integer> reached = new TreeMap<>();
 
+    /** The futures of {@link #whenOpenTo} that are not complete, by percentage. */
+    private final TreeMap<Integer, CompletableFuture<Void>> waiting = new TreeMap<>();
+
     private int percent = 100;
 
     static Gate of(String name) {
@@ -26,6 +30,16 @@ final class Gate {
     /** Lets each partition read up to the given percentage of its records, and then wait. */
     synchronized void openTo(int percentOfRecords) {
         percent = percentOfRecords;
+        var due = waiting.headMap(percent, true);
+        due.values().forEach(future -> future.complete(null));
+        due.clear();
+    }
+
+    /** Returns a future that completes when the gate is open to at least the given percentage. */
+    synchronized CompletableFuture<Void> whenOpenTo(int percentOfRecords) {
+        return percentOfRecords <= percent
+                ? CompletableFuture.completedFuture(null)
+                : waiting.computeIfAbsent(percentOfRecords, first -> new CompletableFuture<>());
     }
 
     /** Returns how many of a partition's {@code records} may be read now. */
