@@ -323,9 +323,6 @@ class TableJobsTest {
                 (timed, untimed) ->
                         timed.join(timed).window(TENS).onError(failed -> {}).leftOuter("it", (l, r) -> l));
         assertRefused(
-                "onError(…) cannot be used",
-                (timed, untimed) -> timed.onError().asTable("it").changes());
-        assertRefused(
                 "both a trigger and an allowed lateness",
                 (timed, untimed) -> timed.window(TENS)
                         .allowedLateness(TEN)

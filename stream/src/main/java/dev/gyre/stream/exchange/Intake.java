@@ -94,6 +94,15 @@ public final class Intake {
     }
 
     /**
+     * Declares that all sources of the watermarks on {@code leader} also lead to {@code edge}. While the former is active,
+     * an idle sender on the latter is then still waited for. Otherwise the end of a silence would take the shorter path
+     * first, and make the results on the longer one late.
+     */
+    public void wakesWith(int edge, int leader) {
+        watermarks.wakesWith(edge, leader);
+    }
+
+    /**
      * Makes every sender on {@code edge} count as having sent the watermark {@code time}, even after a marker. With
      * {@link Long#MAX_VALUE}, the edge never holds back the watermark; there must then be another edge.
      */

@@ -116,7 +116,7 @@ final class RescaleBuffer {
             throw new InvariantViolation(control + " of " + input + " arrived during " + rescale
                     + ", but only one operation may be in progress");
         }
-        if (control instanceof Item.Epoch) {
+        if (control instanceof Item.Epoch(long time) && time < Long.MAX_VALUE) { // the last regular one is stored
             dropWatermark(input);
         }
         controls.add(new KeptControl(input, control));

@@ -2,12 +2,17 @@ package dev.gyre.stream.exchange;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Combines the watermarks of an intake's inputs, taking into account those that are idle, joining or finished. */
 final class WatermarkMerger {
     private final List<InputChannel> inputs;
     /** The edges whose senders share their upstream watermarks; see {@link Intake#goTogether}. */
     private final BitSet sharedEdges = new BitSet();
+
+    /** By edge, the other edges whose activity it is going to share; see {@link Intake#wakesWith}. */
+    private final Map<Integer, BitSet> leaders = new TreeMap<>();
 
     /** Creates a merger over a live list of inputs, which may be added and removed later. */
     WatermarkMerger(List<InputChannel> inputs) {
@@ -16,6 +21,10 @@ final class WatermarkMerger {
 
     void goTogether(int edge) {
         sharedEdges.set(edge);
+    }
+
+    void wakesWith(int edge, int leader) {
+        leaders.computeIfAbsent(edge, first -> new BitSet()).set(leader);
     }
 
     /** Returns whether any input holds back the merged watermark. */
@@ -40,7 +49,7 @@ final class WatermarkMerger {
     }
 
     private boolean isAwaited(InputChannel input) {
-        return input.hasTime() || isBehind(input);
+        return input.hasTime() || isBehind(input) || isWaking(input);
     }
 
     /** Returns whether an idle input has yet to catch up with another sender on its shared edge. */
@@ -48,6 +57,12 @@ final class WatermarkMerger {
         return isIdle(input)
                 && sharedEdges.get(input.edge)
                 && inputs.stream().anyMatch(other -> other.edge == input.edge && (other.hasTime() || other.isAtEnd()));
+    }
+
+    /** Returns whether an idle input has yet to hear from a source whose activity has already arrived on another edge. */
+    private boolean isWaking(InputChannel input) {
+        var edges = isIdle(input) ? leaders.get(input.edge) : null;
+        return edges != null && inputs.stream().anyMatch(other -> edges.get(other.edge) && other.hasTime());
     }
 
     private static boolean isIdle(InputChannel input) {

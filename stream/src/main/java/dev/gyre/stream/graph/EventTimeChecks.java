@@ -5,10 +5,13 @@ import dev.gyre.stream.operator.ArrivalStamper;
 import dev.gyre.stream.operator.BroadcastMode;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.WatermarkGenerator;
+import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Checks, made while a job is built, that operators which depend on watermarks will receive them. */
@@ -119,6 +122,31 @@ public final class EventTimeChecks {
             }
         }
         return EventTime.plus(EventTime.plus(disorder, jump), 1);
+    }
+
+    /** Returns the other inputs of {@code vertex} whose watermarks all stem from generators that also lead to this input. */
+    public static List<Integer> inputsThatWake(Vertex vertex, int input) {
+        var inputs = timeInputs(vertex);
+        var own = input < inputs.size() ? nearestGenerators(inputs.get(input)) : Set.<Vertex>of();
+        return IntStream.range(0, inputs.size())
+                .filter(other -> other != input && !own.isEmpty() && own.containsAll(nearestGenerators(inputs.get(other))))
+                .boxed()
+                .toList();
+    }
+
+    /** Returns the generators whose watermarks reach {@code vertex}, or in their absence the sources. */
+    private static Set<Vertex> nearestGenerators(Vertex vertex) {
+        var found = new HashSet<Vertex>();
+        var visited = new HashSet<Vertex>();
+        for (var pending = new ArrayDeque<>(List.of(vertex)); !pending.isEmpty(); ) {
+            var next = pending.remove();
+            if (isGenerator(next) || next.inputs().isEmpty()) {
+                found.add(next);
+            } else {
+                timeInputs(next).stream().filter(visited::add).forEach(pending::add);
+            }
+        }
+        return found;
     }
 
     private static void addUpstream(Vertex vertex, Set<Vertex> upstream) {

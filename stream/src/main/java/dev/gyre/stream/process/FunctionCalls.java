@@ -49,7 +49,7 @@ public class FunctionCalls extends ProcessOperator {
             try {
                 callRecord(LEFT, SilentChange.unwrap(value));
             } catch (RuntimeException e) {
-                throw failure(LEFT, value, e);
+                throw failureOnArrival(LEFT, value, e);
             }
         }
     }
@@ -66,12 +66,13 @@ public class FunctionCalls extends ProcessOperator {
     }
 
     @Override
-    void callRecords(List<Object> lefts, List<Object> rights) {
+    boolean callRecords(List<Object> lefts, List<Object> rights) {
         if (hasTwoInputs) {
             ofTwoInputs().onRecords(lefts, rights, this);
         } else {
             ofOneInput().onRecords(lefts, this);
         }
+        return true;
     }
 
     @Override

@@ -56,26 +56,27 @@ public final class GuardedCalls extends FunctionCalls {
      * are then passed together, so that the function still sees each timestamp once.
      */
     @Override
-    void callRecords(List<Object> lefts, List<Object> rights) {
+    boolean callRecords(List<Object> lefts, List<Object> rights) {
         var failure = attempt(lefts, rights);
-        if (failure != null && lefts.size() + rights.size() == 1) {
-            refuse(lefts.isEmpty() ? RIGHT : LEFT, (lefts.isEmpty() ? rights : lefts).getFirst(), failure);
-        } else if (failure != null) {
-            callWithoutCulprits(lefts, rights);
+        if (failure == null) {
+            log.commit();
+            return true;
         }
-        log.commit();
+        if (lefts.size() + rights.size() > 1) {
+            return callWithoutCulprits(lefts, rights);
+        }
+        refuse(lefts.isEmpty() ? RIGHT : LEFT, (lefts.isEmpty() ? rights : lefts).getFirst(), failure);
+        return false;
     }
 
-    private void callWithoutCulprits(List<Object> lefts, List<Object> rights) {
+    private boolean callWithoutCulprits(List<Object> lefts, List<Object> rights) {
         var start = log.savepoint();
         var rightFailures = attemptEach(RIGHT, rights);
         var leftFailures = attemptEach(LEFT, lefts);
         log.rollBackTo(start);
         var goodRights = refuseFailed(RIGHT, rights, rightFailures);
         var goodLefts = refuseFailed(LEFT, lefts, leftFailures);
-        if (!goodLefts.isEmpty() || !goodRights.isEmpty()) {
-            super.callRecords(goodLefts, goodRights);
-        }
+        return (!goodLefts.isEmpty() || !goodRights.isEmpty()) && super.callRecords(goodLefts, goodRights);
     }
 
     /** Returns the exception for each of the records, or null for one that the function accepts. */

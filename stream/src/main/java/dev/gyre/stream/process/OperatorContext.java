@@ -27,6 +27,9 @@ public interface OperatorContext {
     /** Keeps the timer that is firing {@linkplain #isAheadOfWatermark ahead of the watermark}, so that it fires again. */
     void postponeTimer();
 
+    /** Emits a value that is no consequence of the current records, so it is not wrapped if those are {@link SilentChange}s. */
+    void emitIndependent(Object value, long time);
+
     /**
      * Counts the current record as late, and diverts it if its input has a stream for late records.
      *

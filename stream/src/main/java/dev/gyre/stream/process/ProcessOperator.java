@@ -166,8 +166,8 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     /** Passes a record to the function. */
     abstract void callRecord(int side, Object record);
 
-    /** Passes the records of one key and timestamp to the function. */
-    abstract void callRecords(List<Object> lefts, List<Object> rights);
+    /** Passes the records of one key and timestamp to the function, and returns false if all of them were skipped. */
+    abstract boolean callRecords(List<Object> lefts, List<Object> rights);
 
     abstract void callTimer(long time);
 
@@ -182,7 +182,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
                     try {
                         callRecord(RIGHT, SilentChange.unwrap(value));
                     } catch (RuntimeException e) {
-                        throw failure(RIGHT, value, e);
+                        throw failureOnArrival(RIGHT, value, e);
                     }
                 }
             }
@@ -238,6 +238,11 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
 
     final boolean skipsFailures(int side) {
         return definition.inputs().get(side).failures() == Failures.SKIP;
+    }
+
+    /** Returns {@code thrown}, to which the stage adds the record, unless it has to be marked as one that cannot be skipped. */
+    final RuntimeException failureOnArrival(int side, Object record, RuntimeException thrown) {
+        return definition.inputs().get(side).failures() == Failures.NEVER_SKIP ? failure(side, record, thrown) : thrown;
     }
 
     final RecordFailure failure(int side, Object record, Throwable thrown) {
@@ -481,8 +486,9 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
             reportOvertaken(RIGHT);
         }
         begin(Call.RECORD, Math.max(time - 1, mark), time);
-        callBatch(batch.get(LEFT), batch.get(RIGHT));
-        raiseMark(group, time);
+        if (callBatch(batch.get(LEFT), batch.get(RIGHT))) {
+            raiseMark(group, time);
+        }
     }
 
     private void reportOvertaken(int side) {
@@ -493,18 +499,17 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         }
     }
 
-    private void callBatch(List<Object> lefts, List<Object> rights) {
+    private boolean callBatch(List<Object> lefts, List<Object> rights) {
         try {
-            if (!lefts.isEmpty() || !rights.isEmpty()) {
-                callRecords(sorted(LEFT), sorted(RIGHT));
-            }
+            return (!lefts.isEmpty() || !rights.isEmpty()) && callRecords(sorted(LEFT), sorted(RIGHT));
         } catch (RuntimeException e) {
             throw lefts.size() + rights.size() == 1
                     ? failure(lefts.isEmpty() ? RIGHT : LEFT, (lefts.isEmpty() ? rights : lefts).getFirst(), e)
                     : e;
+        } finally {
+            lefts.clear();
+            rights.clear();
         }
-        lefts.clear();
-        rights.clear();
     }
 
     /**
@@ -688,6 +693,14 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     @Override
     public final boolean isCausedByEnd() {
         return cause == Cause.END;
+    }
+
+    @Override
+    public final void emitIndependent(Object value, long time) {
+        boolean wasSilent = isSilent;
+        isSilent = false;
+        emit(value, time);
+        isSilent = wasSilent;
     }
 
     @Override

@@ -79,6 +79,9 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
             feeders[i] = (BatchLoop) plan.loops().get(i).create(port);
             if (Plan.isBehindExchanges(inputs.get(i))) {
                 intake.goTogether(i);
+                for (int leader : EventTimeChecks.inputsThatWake(plan.root(), i)) {
+                    intake.wakesWith(i, leader);
+                }
             }
         }
         if (Broadcasts.modeOf(plan.root()).equals(Optional.of(BroadcastMode.ON_ARRIVAL))) {

@@ -239,7 +239,7 @@ public final class SortKeys {
             default ->
                 throw new IllegalArgumentException(
                         key.getClass().getName()
-                                + " cannot be used as a score or as a key of map state, because it has no defined order; use a"
+                                + " cannot be used as a key of map state or as a score, because it has no defined order; use a"
                                 + " number, a string, an enum, a UUID, a class of java.time such as Instant, or a record or list of these");
         };
     }

@@ -40,9 +40,8 @@ public record Retained<K, T, O>(ProcessFunction<K, T, O> function, Retention ret
     }
 
     /** Returns a deletion in the form in which an operator emits it on expiry. */
-    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the operators that follow remove the wrapper
-    static <O> O expiry(Object row, Retention retention) {
-        return (O) (retention.isSilent() ? new SilentChange(Change.delete(row)) : Change.delete(row));
+    static Object expiry(Object row, Retention retention) {
+        return retention.isSilent() ? new SilentChange(Change.delete(row)) : Change.delete(row);
     }
 
     private List<StateSpec<?>> ownStates() {
@@ -122,7 +121,7 @@ public record Retained<K, T, O>(ProcessFunction<K, T, O> function, Retention ret
 
     private void expire(long time, ProcessContext<K, O> context) {
         if (function instanceof TableFunction) {
-            Rows.state(context).get().ifPresent(row -> context.emit(expiry(row, retention), time));
+            Rows.state(context).get().ifPresent(row -> OperatorContext.of(context).emitIndependent(expiry(row, retention), time));
         }
         context.state(LAST_RECORD).clear();
         for (var spec : ownStates()) {

@@ -46,7 +46,9 @@ public record StreamTableJoin<K, T, V, R>(BiFunction<T, Optional<V>, Optional<R>
     @Override
     @SuppressWarnings("unchecked") // the states hold the rows of the table
     public void onLeft(T record, ProcessContext<K, R> context) {
-        function.apply(record, (Optional<V>) versionAt(context)).ifPresent(context::emit);
+        boolean isLate = context.time() <= OperatorContext.of(context).inputWatermark();
+        var row = isLate ? Rows.state(context).get() : versionAt(context);
+        function.apply(record, (Optional<V>) row).ifPresent(context::emit);
     }
 
     private static Optional<Object> versionAt(ProcessContext<?, ?> context) {

@@ -192,7 +192,7 @@ public record TriggeredWindows<K, T, A, R>(
         while (!closed.isEmpty() && firstExpiry(context) <= context.time()) {
             var first = closed.first().orElseThrow();
             closed.remove(first.getKey());
-            context.emit(Retained.expiry(first.getValue(), kept), resultTime(context));
+            OperatorContext.of(context).emitIndependent(Retained.expiry(first.getValue(), kept), resultTime(context));
         }
     }
 

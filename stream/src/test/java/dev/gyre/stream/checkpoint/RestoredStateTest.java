@@ -42,10 +42,10 @@ class RestoredStateTest {
     }
 
     @Test
-    void timeBehindAnExchangeGoesOnFromTheSlowestWorker() {
+    void watermarkBehindAnExchangeResumesFromTheWorkerThatWasFurthest() {
         addPart(IntakeKind.FROM_SOURCES, 58);
         addPart(IntakeKind.FROM_SOURCES, 40);
-        assertThat(restored.watermark(stage(IntakeKind.FROM_SOURCES))).hasValue(40);
+        assertThat(restored.watermark(stage(IntakeKind.FROM_SOURCES))).hasValue(58);
     }
 
     /** Otherwise the first records of the second worker's partition would be late. */

@@ -81,7 +81,7 @@ class BadRequestsTest {
                         + "\"; the endpoints are GET /status, POST /snapshot, POST /rescale"
                         + " (workers, onto), POST /suspend, POST /resume, POST /savepoint (folder), GET /graph,"
                         + " GET /graph.svg, GET /metrics, GET /metrics.json, GET /metrics.svg, GET /query"
-                        + " (operator, key, state, entry), GET /");
+                        + " (operator, key, state, entry, from, after, to, before, limit), GET /");
     }
 
     @ParameterizedTest

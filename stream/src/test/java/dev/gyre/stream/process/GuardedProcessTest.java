@@ -1,7 +1,6 @@
 package dev.gyre.stream.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.ListState;
@@ -80,15 +79,5 @@ class GuardedProcessTest {
         assertThat(run.output("failed")).containsExactly(-1L, -2L, -3L);
         assertThat(run.output("out"))
                 .containsExactly("record 1", "record 2", "timer 101", "timer 102", "[1, 2][1=[2], 2=[]][1, 2]");
-    }
-
-    @Test
-    void timeOrderRefusesOnError() {
-        assertThatThrownBy(() -> new SeededJob(flow -> SeededJob.<Long>source(flow, "in", number -> 1)
-                        .keyBy("one", number -> "one")
-                        .onError()
-                        .byTime()
-                        .process("careless", new Careless())))
-                .hasMessageStartingWith("onError(…) cannot be used before an operator that works in time order");
     }
 }

@@ -147,7 +147,7 @@ class ProcessOperatorTest {
             at(10, context -> context.emit("seen at " + context.watermark()));
 
             assertThat(operator.lateRecords()).isEqualTo(1);
-            assertThat(operator.notice().isPresent()).isEqualTo(late == Late.DROP);
+            assertThat(operator.notice().isPresent()).isEqualTo(late != Late.DIVERT);
         }
         assertThat(output).containsExactly("watermark 10", "watermark 10", "late@10", "watermark 10", "seen at 10@10");
     }
@@ -245,9 +245,9 @@ class ProcessOperatorTest {
             at(5, emit(late.name()));
             operator.idle();
         }
-        at(4, emit("overtaken"));
-
-        assertThat(output).containsExactly("DELIVER@5", "overtaken@4");
+        at(4, context -> context.emit("overtaken by " + context.watermark()));
+        operator.idle();
+        assertThat(output).containsExactly("DELIVER@5", "overtaken by 5@4");
         assertThat(operator.lateRecords()).isEqualTo(1);
     }
 

@@ -4,6 +4,7 @@ import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Rescale;
+import dev.gyre.stream.stage.OperatorNotice;
 import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.JobFrameCodec;
 import dev.gyre.stream.worker.RescaleInstruction;
@@ -50,6 +51,11 @@ final class Generation {
 
     /** The workers that have done their share of the rescale in progress, or of the start. */
     private final TreeSet<Integer> done = new TreeSet<>();
+
+    /** The notices of the workers that have been closed. */
+    final List<OperatorNotice> notices = new ArrayList<>();
+
+    long framesSent;
 
     private Assignment assignment;
     private @Nullable Rescale rescale;
@@ -161,6 +167,13 @@ final class Generation {
         return hasActed;
     }
 
+    Map<String, Long> stateEntries() {
+        var entries = new TreeMap<String, Long>();
+        nodes.forEach(node -> node.worker().keyedOperators().forEach(
+                operator -> entries.merge(operator.name(), operator.stateEntries(), Long::sum)));
+        return entries;
+    }
+
     void close() {
         nodes.forEach(Node::close);
     }
@@ -239,12 +252,14 @@ final class Generation {
 
         void close() {
             if (worker != null) {
+                notices.addAll(worker.notices());
                 worker.close();
             }
         }
 
         @Override
         public void send(int to, Frame frame) {
+            framesSent++;
             var sent = codec == null ? frame : codec.decode(ByteBuffer.wrap(codec.encode(frame)));
             for (var node : nodes) {
                 if (node.id == to) {

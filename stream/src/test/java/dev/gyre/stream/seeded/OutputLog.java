@@ -39,6 +39,10 @@ final class OutputLog {
         };
     }
 
+    int size() {
+        return lines.size();
+    }
+
     void rollBackTo(long snapshot) {
         lines.removeIf(line -> line.snapshot > snapshot);
     }

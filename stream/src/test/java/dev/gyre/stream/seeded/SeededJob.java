@@ -9,6 +9,7 @@ import dev.gyre.stream.api.ProcessFunction;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.StateSpec;
+import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
@@ -26,6 +27,9 @@ import java.util.function.UnaryOperator;
 public final class SeededJob {
     /** How far the records of a partition may be out of order. */
     public static final Duration DISORDER = Duration.ofSeconds(5);
+
+    /** The timeout for {@code idleAfter} that only a {@linkplain SeededRun#silence silence} exceeds. */
+    public static final Duration IDLE_TIMEOUT = Duration.ofMillis(200);
 
     /** Few groups make a seed cheap, and put several keys into one group. */
     private static final int GROUPS = 8;
@@ -51,6 +55,11 @@ public final class SeededJob {
     /** Returns the same job with another plan, for example one with another state backend. */
     public SeededJob withPlan(UnaryOperator<Plan> change) {
         return new SeededJob(job, change.apply(plan));
+    }
+
+    /** Returns the types that the job can serialize. */
+    public Types types() {
+        return job.types();
     }
 
     /** Prepares a run without input. */

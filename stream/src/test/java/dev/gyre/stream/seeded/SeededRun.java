@@ -1,15 +1,21 @@
 package dev.gyre.stream.seeded;
 
+import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.checkpoint.SnapshotOrigin;
+import dev.gyre.stream.manifest.Compatibility;
+import dev.gyre.stream.stage.OperatorNotice;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
@@ -31,10 +37,29 @@ public final class SeededRun {
 
     private final StoredState stored = new StoredState();
     /** By source and partition, the records. */
-    private final TreeMap<String, Map<String, List<Object>>> inputs = new TreeMap<>();
+    private final TreeMap<String, Map<String, List<Entry>>> inputs = new TreeMap<>();
+
+    /** By snapshot, the phase in which it began. */
+    private final TreeMap<Long, Integer> phases = new TreeMap<>();
+
+    /** The partitions that may have further records in the open phase. */
+    private final Set<List<String>> unread = new HashSet<>();
+
+    private final List<OperatorNotice> notices = new ArrayList<>();
+    private Map<String, Long> stateEntries = Map.of();
+
+    /** The phase whose records the sources may emit. Each phase but the last ends with a silence. */
+    int openPhase;
+
+    private int firstPhase;
+    private int lastPhase;
+    private boolean endsTogether;
 
     private SeededJob job;
     private long generations;
+
+    /** An input record. */
+    record Entry(Object value, int phase) {}
 
     /** An output record with its timestamp. */
     public record Timed<T>(T value, long time) {}
@@ -48,7 +73,7 @@ public final class SeededRun {
         return Objects.requireNonNull(CURRENT.get(), "no seeded run is in progress");
     }
 
-    Map<String, List<Object>> input(String source) {
+    Map<String, List<Entry>> input(String source) {
         return inputs.computeIfAbsent(source, first -> new TreeMap<>());
     }
 
@@ -74,8 +99,34 @@ public final class SeededRun {
     public SeededRun partition(String source, int partition, List<?> records) {
         input(source)
                 .computeIfAbsent("p" + partition, first -> new ArrayList<>())
-                .addAll(records);
+                .addAll(records.stream().map(record -> new Entry(record, lastPhase)).toList());
         return this;
+    }
+
+    /**
+     * Ends a phase of the input. Records that are added from now on are read only after all sources have been silent for
+     * longer than {@link SeededJob#IDLE_TIMEOUT}, and the job has come to rest.
+     */
+    public SeededRun silence() {
+        lastPhase++;
+        return this;
+    }
+
+    /** Keeps all partitions open until the last phase. By default each ends with its last record. */
+    public SeededRun endingTogether() {
+        endsTogether = true;
+        return this;
+    }
+
+    /** Notes that a partition has emitted all records of the open phase, and returns whether it may end. */
+    boolean caughtUp(String source, String partition) {
+        unread.remove(List.of(source, partition));
+        return !endsTogether || openPhase == lastPhase;
+    }
+
+    /** Returns the verdicts by which the manifest of the last snapshot refuses {@code next}. */
+    public List<CompatibilityReport.Finding> refusalsOf(SeededJob next) {
+        return Compatibility.compare(stored.describe(job.plan.manifest()), next.plan.program()).refusals();
     }
 
     /**
@@ -95,28 +146,44 @@ public final class SeededRun {
         CURRENT.set(this);
         try {
             for (int kills = random.nextInt(4); kills >= 0; kills--) {
-                runGeneration(kills > 0);
+                runGeneration(kills > 0, random.nextInt(3));
             }
+            firstPhase = ++lastPhase;
             return this;
         } finally {
             CURRENT.remove();
         }
     }
 
-    private void runGeneration(boolean isKilled) {
+    /** Runs a job that is expected to fail, with snapshots but without kills or rescales, and returns its failure. */
+    public Optional<RuntimeException> failure() {
+        CURRENT.set(this);
+        try {
+            runGeneration(false, 0);
+            return Optional.empty();
+        } catch (RuntimeException e) {
+            output.rollBackTo(stored.committed);
+            return Optional.of(e);
+        } finally {
+            CURRENT.remove();
+        }
+    }
+
+    private void runGeneration(boolean isKilled, int rescales) {
         var partitions = new TreeMap<String, Collection<String>>();
         inputs.forEach((source, own) -> partitions.put(source, own.keySet()));
+        open(Math.max(firstPhase, phases.getOrDefault(stored.committed, 0)));
         var generation = new Generation(job, ++generations, stored, partitions, random);
         try {
-            disturb(generation, isKilled ? 1 + random.nextInt(120) : Integer.MAX_VALUE);
+            int maxSteps = isKilled ? 1 + random.nextInt(120 * (1 + lastPhase - openPhase)) : Integer.MAX_VALUE;
+            disturb(generation, maxSteps, rescales);
             if (!isKilled) {
-                generation.snapshot();
-                for (int quiet = 0; !generation.isCalm(); ) {
-                    quiet = step(generation, quiet);
-                }
+                snapshotNow(generation);
+                stateEntries = generation.stateEntries();
             }
         } finally {
             generation.close();
+            notices.addAll(generation.notices);
         }
         output.rollBackTo(stored.committed);
         if (isKilled && generations % 2 == 0 && stored.origin == SnapshotOrigin.THIS_RUN) {
@@ -124,23 +191,69 @@ public final class SeededRun {
         }
     }
 
-    /** Runs a generation until it has ended or has taken {@code maxSteps}. */
-    private void disturb(Generation generation, int maxSteps) {
+    private void open(int phase) {
+        openPhase = phase;
+        inputs.forEach((source, own) -> own.forEach((partition, entries) -> {
+            if (entries.stream().anyMatch(entry -> entry.phase == phase)) {
+                unread.add(List.of(source, partition));
+            }
+        }));
+    }
+
+    private void beginSnapshot(Generation generation) {
+        generation.snapshot();
+        phases.put(stored.latest, openPhase);
+    }
+
+    private void snapshotNow(Generation generation) {
+        beginSnapshot(generation);
+        for (int quiet = 0; !generation.isCalm(); ) {
+            quiet = step(generation, quiet);
+        }
+    }
+
+    /** Runs a generation until it has ended or has taken {@code maxSteps}, apart from those of silences. */
+    private void disturb(Generation generation, int maxSteps, int maxRescales) {
         int pace = 1 + random.nextInt(12);
-        int rescales = random.nextInt(3);
+        int rescales = maxRescales;
         for (int steps = 0, quiet = 0; steps < maxSteps && !generation.hasEnded(); steps++) {
-            if (generation.isCalm() && random.nextInt(pace) == 0) {
+            if (openPhase < lastPhase && unread.isEmpty() && generation.isCalm()) {
+                passSilence(generation);
+            } else if (generation.isCalm() && random.nextInt(pace) == 0) {
                 if (rescales > 0 && random.nextInt(3) == 0) {
                     rescales--;
                     generation.rescale();
                 } else if (random.nextBoolean()) {
-                    generation.snapshot();
+                    beginSnapshot(generation);
                 }
             } else if (random.nextInt(100) == 0) {
                 generation.abortSnapshot();
             }
             quiet = step(generation, quiet);
         }
+    }
+
+    /** Waits until nothing has happened for longer than the idle timeout, and then opens the next phase. */
+    private void passSilence(Generation generation) {
+        for (long quietMillis = 0; quietMillis < 3 * SeededJob.IDLE_TIMEOUT.toMillis() / 2; quietMillis++) {
+            long before = generation.framesSent + output.size();
+            generation.step();
+            quietMillis = generation.framesSent + output.size() == before ? quietMillis : 0;
+        }
+        if (random.nextBoolean()) {
+            snapshotNow(generation);
+        }
+        open(openPhase + 1);
+    }
+
+    /** Returns the notices that the workers have had for the job's status, including those that were killed. */
+    public List<OperatorNotice> notices() {
+        return List.copyOf(notices);
+    }
+
+    /** Returns the number of entries in the state of each operator at the end of the input. */
+    public Map<String, Long> stateEntries() {
+        return stateEntries;
     }
 
     private static int step(Generation generation, int quiet) {

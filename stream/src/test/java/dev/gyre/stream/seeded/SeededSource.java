@@ -33,10 +33,15 @@ record SeededSource<T>(String name, Duration pause) implements Source<T> {
                 if (isQuiet) {
                     return Polled.later(pause);
                 }
-                for (int i = 0; i < Math.min(max, burst) && next < records.size(); i++) {
-                    out.emit((T) records.get(next++));
+                for (int i = 0; i < Math.min(max, burst) && hasRecord(); i++) {
+                    out.emit((T) records.get(next++).value());
                 }
-                return next < records.size() ? Polled.later(BRIEF) : Polled.FINISHED;
+                boolean isOver = !hasRecord() && run.caughtUp(name, partition) && next == records.size();
+                return isOver ? Polled.FINISHED : Polled.later(BRIEF);
+            }
+
+            private boolean hasRecord() {
+                return next < records.size() && records.get(next).phase() <= run.openPhase;
             }
 
             @Override

@@ -6,6 +6,7 @@ import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SnapshotPart;
@@ -14,7 +15,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** The snapshots of a run. Objects that the committed one does not declare as needed are deleted. */
 final class StoredState {
@@ -57,6 +60,16 @@ final class StoredState {
         groups = keyGroups;
         origin = SnapshotOrigin.THIS_RUN;
         now(store.list()).stream().filter(name -> !needed.contains(name)).forEach(name -> now(store.delete(name)));
+    }
+
+    /** Returns the keyed operators that have state in the committed snapshot, which a program with {@code manifest} took. */
+    dev.gyre.stream.manifest.StoredState describe(Manifest manifest) {
+        var names = committedParts.stream()
+                .flatMap(stored -> now(SnapshotPart.open(store, stored)).sections().stream())
+                .filter(ref -> ref.section().group() != Section.NO_GROUP)
+                .map(ref -> ref.section().operator())
+                .collect(Collectors.toSet());
+        return new dev.gyre.stream.manifest.StoredState(Optional.of(manifest), names, names);
     }
 
     RestoredState restore(Plan plan, Types types, Assignment assignment, int worker) {

@@ -1,0 +1,142 @@
+package dev.gyre.stream.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.stream.api.Change;
+import dev.gyre.stream.api.Keyed;
+import dev.gyre.stream.seeded.SeededRun;
+import dev.gyre.stream.seeded.SeededRun.Timed;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** The comparison of a finished run with the expected output of each node. */
+final class Comparison {
+    private static final Pattern NODE_NAME = Pattern.compile("\\bn\\d+");
+
+    private final SeededRun run;
+    private final Set<Feature> features;
+
+    /** Whether all partitions end only after a last silence. Otherwise one that has ended may be ahead of an idle one. */
+    private final boolean endsInSilence;
+
+    /** By node, the notices about records that were out of order. */
+    private final Map<String, List<String>> notices = new HashMap<>();
+
+    Comparison(SeededRun run, Set<Feature> features, boolean endsInSilence) {
+        this.run = run;
+        this.features = features;
+        this.endsInSilence = endsInSilence;
+        for (var entry : run.notices()) {
+            var text = entry.notice().text();
+            var name = NODE_NAME.matcher(entry.operator());
+            if (entry.notice().count() > 0 && !text.startsWith("failed") && name.find()) {
+                notices.computeIfAbsent(name.group(), first -> new ArrayList<>()).add(text);
+            }
+        }
+    }
+
+    private List<String> noticesOf(Node node) {
+        return notices.getOrDefault(node.name, List.of());
+    }
+
+    private boolean isExcused(Node node) {
+        return !noticesOf(node).isEmpty() || (features.contains(Feature.RESUME) && node.has(Node.Trait.DEPENDS_ON_END));
+    }
+
+    /** Returns whether the output of a node has to be exactly the expected one. */
+    boolean isExact(Node node) {
+        return !isExcused(node) && !node.follows(this::isExcused);
+    }
+
+    /** Returns whether the input gives a node cause to report records that were out of order. */
+    private boolean mayReport(Node node) {
+        boolean isInterrupted = features.contains(Feature.SILENCE) || features.contains(Feature.RESUME);
+        return isInterrupted
+                && (features.contains(Feature.OVERTAKING)
+                        || (features.contains(Feature.SILENCE) && !endsInSilence)
+                        || node.follows(input -> input.has(Node.Trait.DELAYS)));
+    }
+
+    void check(Node node) {
+        assertThat(noticesOf(node))
+                .as("the notices of %s", node)
+                .noneMatch(text -> text.contains("never been added") || !mayReport(node));
+        if (node.rows.isPresent()) {
+            checkTable(node);
+        } else if (node.has(Node.Trait.FINAL)) {
+            checkFinalResults(node);
+        } else if (isExact(node)) {
+            assertThat(records(node).stream().sorted(Item.ORDER).toList())
+                    .as("the records of %s", node)
+                    .isEqualTo(node.records.stream().sorted(Item.ORDER).toList());
+        }
+    }
+
+    private List<Item> records(Node node) {
+        return run.<Keyed<Long, Long>>timedOutput(Wiring.sinkOf(node)).stream()
+                .map(timed -> new Item(timed.value().key(), timed.value().value(), timed.time()))
+                .toList();
+    }
+
+    /** A final aggregate loses no record, so it matches its actual input. Each run reports a key at most once. */
+    private void checkFinalResults(Node node) {
+        var results = new TreeMap<Long, List<Long>>();
+        records(node).forEach(item -> results.computeIfAbsent(item.key(), first -> new ArrayList<>()).add(item.value()));
+        var inputs = Item.byKey(records(node.inputs.getFirst()));
+        assertThat(results).as("the results of %s", node).hasSameSizeAs(inputs);
+        for (var own : inputs) {
+            assertThat(results.get(own.getFirst().key()))
+                    .as("the results of %s", node)
+                    .hasSizeLessThanOrEqualTo(features.contains(Feature.RESUME) ? 2 : 1)
+                    .endsWith(Item.sum(own));
+        }
+    }
+
+    private void checkTable(Node node) {
+        if (isExact(node)) {
+            assertThat(changes(node)).as("the changes of %s", node).isEqualTo(node.history().visibleChanges());
+        } else if (!node.has(Node.Trait.SILENT)) {
+            var rows = lastRows(node);
+            expectedLastRows(node).ifPresent(expected -> assertThat(rows).as("the last rows of %s", node).isEqualTo(expected));
+        }
+    }
+
+    private Optional<Map<Object, Long>> expectedLastRows(Node node) {
+        if (node.derivation.isPresent()) {
+            return Optional.of(node.derivation.get().apply(node.inputs.stream().map(this::lastRows).toList()));
+        }
+        boolean hasLostNothing = noticesOf(node).stream().noneMatch(text -> text.contains("dropped"));
+        return node.has(Node.Trait.CONVERGES) && isExact(node.inputs.getFirst()) && hasLostNothing
+                ? Optional.of(node.history().at(Long.MAX_VALUE))
+                : Optional.empty();
+    }
+
+    private Map<Object, List<Timed<Change<Long>>>> changes(Node node) {
+        var changes = new HashMap<Object, List<Timed<Change<Long>>>>();
+        for (var timed : run.<Keyed<Object, Change<Long>>>timedOutput(Wiring.sinkOf(node))) {
+            changes.computeIfAbsent(timed.value().key(), first -> new ArrayList<>())
+                    .add(new Timed<>(timed.value().value(), timed.time()));
+        }
+        return changes;
+    }
+
+    /** Applies the changes of a table, each of which must start from the row that the previous one has left. */
+    private Map<Object, Long> lastRows(Node node) {
+        var rows = new HashMap<Object, Long>();
+        changes(node).forEach((key, changes) -> {
+            for (var change : changes) {
+                assertThat(change.value().before())
+                        .as("the chain of %s for the key %s: %s", node, key, changes)
+                        .isEqualTo(Optional.ofNullable(rows.get(key)));
+                rows.compute(key, (same, old) -> change.value().after().orElse(null));
+            }
+        });
+        return rows;
+    }
+}
