@@ -3,6 +3,7 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.api.Aggregate;
+import dev.gyre.stream.api.Retention;
 import dev.gyre.stream.api.SubKey;
 import dev.gyre.stream.api.Trigger;
 import dev.gyre.stream.api.WindowUpdate;
@@ -26,6 +27,8 @@ class TablesExamplesTest {
     record Order(long second, long id, String customer, long cents, boolean isOpen) {}
 
     record Payment(long second, long order, long cents) {}
+
+    record Score(String customer, long hour, long orders) {}
 
     private static final List<Customer> CUSTOMERS =
             List.of(new Customer(0, "ann", "Oslo"), new Customer(0, "bob", "Oslo"), new Customer(30, "ann", "Rome"));
@@ -75,7 +78,7 @@ class TablesExamplesTest {
     private static List<String> run(Function<Job.Flow, Stream<?>> definition) throws InterruptedException {
         var output = new ArrayList<String>();
         var job = Job.named("example", flow -> {
-            flow.types(Customer.class, Order.class, Payment.class);
+            flow.types(Customer.class, Order.class, Payment.class, Score.class);
             definition.apply(flow).map(String::valueOf).sink("output", Sinks.collecting(output));
         });
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
@@ -229,6 +232,55 @@ class TablesExamplesTest {
                             .values();
                 }))
                 .containsExactly("2 false", "3 false", "3 true");
+    }
+
+    @Test
+    void customerExpiresAfterAMonthWithoutARegistration() throws InterruptedException {
+        long month = Duration.ofDays(30).toSeconds();
+        assertThat(run(flow -> {
+                    var registrations = flow.source(
+                                    "registrations",
+                                    Sources.of(new Customer(0, "ann", "Oslo"), new Customer(month + 1, "bob", "Rome")))
+                            .assignMillis(customer -> 1000 * customer.second())
+                            .inOrder();
+                    Table<String, Customer> recent = registrations
+                            .keyBy("name", Customer::name)
+                            .withRetention(Retention.of(Duration.ofDays(30)))
+                            .asTable("recent customers");
+                    return recent.map(Customer::name).changes().values();
+                }))
+                .containsExactlyInAnyOrder("+ann", "-ann", "+bob");
+    }
+
+    @Test
+    void leaderboardKeepsItsLastListsAlthoughTheirWindowsExpire() throws InterruptedException {
+        long later = Duration.ofDays(2).toSeconds();
+        assertThat(run(flow -> {
+                    var orders = flow.source(
+                                    "orders",
+                                    Sources.of(new Order(10, 1, "ann", 1, true), new Order(later, 2, "bob", 1, true)))
+                            .assignMillis(order -> 1000 * order.second())
+                            .inOrder()
+                            .keyBy("customer", Order::customer);
+                    Table<Long, List<Score>> leaders = orders.window(Windows.tumbling(Duration.ofHours(1)))
+                            .withRetention(Retention.silent(Duration.ofDays(1)))
+                            .aggregate("orders per hour", Aggregate.count(), Trigger.every(Duration.ofMinutes(1)))
+                            .mapWithKey((key, update) -> new Score(key.outer(), key.inner(), update.value()))
+                            .groupBy("hour", Score::hour)
+                            .top("leaders", 3, Score::orders);
+                    return leaders.map(scores -> scores.getFirst().customer()).changes().values();
+                }))
+                .containsExactlyInAnyOrder("+ann", "+bob");
+    }
+
+    @Test
+    void finalAggregateEmitsOneResultForEachKey() throws InterruptedException {
+        assertThat(run(flow -> {
+                    var orders = byCustomer(flow);
+                    KeyedStream<String, Long> totals = orders.finalAggregate("orders in all", Aggregate.count());
+                    return totals.values();
+                }))
+                .containsExactly("3");
     }
 
     @Test

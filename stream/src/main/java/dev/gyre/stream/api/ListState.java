@@ -26,7 +26,7 @@ public interface ListState<E> extends Iterable<E> {
     /** Returns whether the list has no elements. */
     boolean isEmpty();
 
-    /** Returns the number of elements. With a time to live, or with state on disk, this may have to count them. */
+    /** Returns the number of elements. With a time to live, the first call for a key counts them. */
     long size();
 
     /** Returns an unmodifiable copy of the whole list, which stays valid after the call. */

@@ -38,7 +38,7 @@ public interface MapState<M, V> extends Iterable<Map.Entry<M, V>> {
     /** Returns whether the map has no entries. */
     boolean isEmpty();
 
-    /** Returns the number of entries. With a time to live, or with state on disk, this may have to count them. */
+    /** Returns the number of entries. With a time to live, the first call for a key counts them. */
     long size();
 
     /** Returns the entry with the lowest key. */

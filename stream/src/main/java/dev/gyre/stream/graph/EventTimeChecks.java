@@ -129,7 +129,8 @@ public final class EventTimeChecks {
         var inputs = timeInputs(vertex);
         var own = input < inputs.size() ? nearestGenerators(inputs.get(input)) : Set.<Vertex>of();
         return IntStream.range(0, inputs.size())
-                .filter(other -> other != input && !own.isEmpty() && own.containsAll(nearestGenerators(inputs.get(other))))
+                .filter(other ->
+                        other != input && !own.isEmpty() && own.containsAll(nearestGenerators(inputs.get(other))))
                 .boxed()
                 .toList();
     }

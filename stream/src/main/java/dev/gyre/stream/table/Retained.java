@@ -121,7 +121,9 @@ public record Retained<K, T, O>(ProcessFunction<K, T, O> function, Retention ret
 
     private void expire(long time, ProcessContext<K, O> context) {
         if (function instanceof TableFunction) {
-            Rows.state(context).get().ifPresent(row -> OperatorContext.of(context).emitIndependent(expiry(row, retention), time));
+            Rows.state(context)
+                    .get()
+                    .ifPresent(row -> OperatorContext.of(context).emitIndependent(expiry(row, retention), time));
         }
         context.state(LAST_RECORD).clear();
         for (var spec : ownStates()) {

@@ -36,7 +36,8 @@ final class Comparison {
             var text = entry.notice().text();
             var name = NODE_NAME.matcher(entry.operator());
             if (entry.notice().count() > 0 && !text.startsWith("failed") && name.find()) {
-                notices.computeIfAbsent(name.group(), first -> new ArrayList<>()).add(text);
+                notices.computeIfAbsent(name.group(), first -> new ArrayList<>())
+                        .add(text);
             }
         }
     }
@@ -87,7 +88,9 @@ final class Comparison {
     /** A final aggregate loses no record, so it matches its actual input. Each run reports a key at most once. */
     private void checkFinalResults(Node node) {
         var results = new TreeMap<Long, List<Long>>();
-        records(node).forEach(item -> results.computeIfAbsent(item.key(), first -> new ArrayList<>()).add(item.value()));
+        records(node)
+                .forEach(item -> results.computeIfAbsent(item.key(), first -> new ArrayList<>())
+                        .add(item.value()));
         var inputs = Item.byKey(records(node.inputs.getFirst()));
         assertThat(results).as("the results of %s", node).hasSameSizeAs(inputs);
         for (var own : inputs) {
@@ -100,16 +103,22 @@ final class Comparison {
 
     private void checkTable(Node node) {
         if (isExact(node)) {
-            assertThat(changes(node)).as("the changes of %s", node).isEqualTo(node.history().visibleChanges());
+            assertThat(changes(node))
+                    .as("the changes of %s", node)
+                    .isEqualTo(node.history().visibleChanges());
         } else if (!node.has(Node.Trait.SILENT)) {
             var rows = lastRows(node);
-            expectedLastRows(node).ifPresent(expected -> assertThat(rows).as("the last rows of %s", node).isEqualTo(expected));
+            expectedLastRows(node)
+                    .ifPresent(expected ->
+                            assertThat(rows).as("the last rows of %s", node).isEqualTo(expected));
         }
     }
 
     private Optional<Map<Object, Long>> expectedLastRows(Node node) {
         if (node.derivation.isPresent()) {
-            return Optional.of(node.derivation.get().apply(node.inputs.stream().map(this::lastRows).toList()));
+            return Optional.of(node.derivation
+                    .get()
+                    .apply(node.inputs.stream().map(this::lastRows).toList()));
         }
         boolean hasLostNothing = noticesOf(node).stream().noneMatch(text -> text.contains("dropped"));
         return node.has(Node.Trait.CONVERGES) && isExact(node.inputs.getFirst()) && hasLostNothing

@@ -47,7 +47,10 @@ final class Draft {
         var generators = new ArrayList<>(tables.generators());
         generators.addAll(streams.generators());
         for (int size = 4 + random.nextInt(9); draft.nodes.size() < size; ) {
-            draft.pick(generators).get().filter(node -> node.records.size() <= MAX_RECORDS).ifPresent(draft.nodes::add);
+            draft.pick(generators)
+                    .get()
+                    .filter(node -> node.records.size() <= MAX_RECORDS)
+                    .ifPresent(draft.nodes::add);
         }
         return draft.nodes;
     }

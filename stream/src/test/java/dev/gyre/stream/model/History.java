@@ -31,7 +31,8 @@ final class History {
         }
         Map<Object, Long> before = Map.of();
         for (long time : times) {
-            var after = function.apply(inputs.stream().map(input -> input.at(time)).toList());
+            var after =
+                    function.apply(inputs.stream().map(input -> input.at(time)).toList());
             before.keySet().forEach(key -> derived.set(key, time, Optional.empty()));
             after.forEach((key, row) -> derived.set(key, time, Optional.of(row)));
             before = after;
@@ -79,7 +80,8 @@ final class History {
     Map<Object, List<Timed<Change<Long>>>> visibleChanges() {
         var changes = changes();
         changes.values()
-                .forEach(own -> own.removeIf(change -> change.value().isDelete() && silentTimes.contains(change.time())));
+                .forEach(own ->
+                        own.removeIf(change -> change.value().isDelete() && silentTimes.contains(change.time())));
         return changes;
     }
 }

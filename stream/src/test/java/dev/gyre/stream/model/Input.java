@@ -99,16 +99,19 @@ final class Input {
     /** Returns an input that repeats the first phase of this one, each time later, and with new keys if they drift. */
     Input repeated(int times, boolean keysDrift) {
         var records = new TreeMap<String, List<Item>>();
-        runs.getFirst().getFirst().records.forEach((source, block) -> records.put(
-                source,
-                LongStream.range(0, times)
-                        .boxed()
-                        .flatMap(round -> block.stream()
-                                .map(item -> new Item(
-                                        item.key() + (keysDrift ? round * KEYS : 0),
-                                        item.value(),
-                                        item.time() + round * 60 * Item.SECOND)))
-                        .toList()));
+        runs.getFirst()
+                .getFirst()
+                .records
+                .forEach((source, block) -> records.put(
+                        source,
+                        LongStream.range(0, times)
+                                .boxed()
+                                .flatMap(round -> block.stream()
+                                        .map(item -> new Item(
+                                                item.key() + (keysDrift ? round * KEYS : 0),
+                                                item.value(),
+                                                item.time() + round * 60 * Item.SECOND)))
+                                .toList()));
         var input = new Input(partitions);
         input.runs.add(List.of(new Phase(records)));
         return input;

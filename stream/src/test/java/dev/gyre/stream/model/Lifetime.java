@@ -19,7 +19,10 @@ record Lifetime(long nanos, boolean isSilent) {
         var lives = new ArrayList<List<T>>();
         long nanos = lifetime.map(Lifetime::nanos).orElse(Long.MAX_VALUE);
         for (var event : events) {
-            if (lives.isEmpty() || time.applyAsLong(event) - time.applyAsLong(lives.getLast().getLast()) > nanos) {
+            if (lives.isEmpty()
+                    || time.applyAsLong(event)
+                                    - time.applyAsLong(lives.getLast().getLast())
+                            > nanos) {
                 lives.add(new ArrayList<>());
             }
             lives.getLast().add(event);

@@ -54,7 +54,8 @@ final class Node {
         this.name = name;
         this.kind = kind;
         this.inputs = inputs;
-        this.watermark = inputs.stream().mapToLong(input -> input.watermark).max().orElse(Long.MIN_VALUE);
+        this.watermark =
+                inputs.stream().mapToLong(input -> input.watermark).max().orElse(Long.MIN_VALUE);
     }
 
     /** Makes this node a stream. */

@@ -34,16 +34,20 @@ record Pane(long key, long start, long last, List<Item> records) {
                     for (var item : own) {
                         long start = item.time() - item.time() % aligned.slide();
                         for (; start + aligned.size() > item.time(); start -= aligned.slide()) {
-                            byStart.computeIfAbsent(start, first -> new ArrayList<>()).add(item);
+                            byStart.computeIfAbsent(start, first -> new ArrayList<>())
+                                    .add(item);
                         }
                     }
-                    byStart.forEach((start, records) ->
-                            panes.add(new Pane(key, start, start + aligned.size() - 1, records)));
+                    byStart.forEach(
+                            (start, records) -> panes.add(new Pane(key, start, start + aligned.size() - 1, records)));
                 }
                 case Windows.Session(long gap) ->
                     Lifetime.split(own, Item::time, Optional.of(new Lifetime(gap - 1, false)))
                             .forEach(records -> panes.add(new Pane(
-                                    key, records.getFirst().time(), records.getLast().time() + gap - 1, records)));
+                                    key,
+                                    records.getFirst().time(),
+                                    records.getLast().time() + gap - 1,
+                                    records)));
             }
         }
         return panes;

@@ -64,11 +64,15 @@ public final class RandomJobs {
         var random = random(seed, 3);
         try {
             boolean endsInSilence = random.nextInt(4) > 0 && features.contains(Feature.SILENCE);
-            var comparison = new Comparison(run(nodes, input, features, endsInSilence, random), features, endsInSilence);
+            var comparison =
+                    new Comparison(run(nodes, input, features, endsInSilence, random), features, endsInSilence);
             nodes.forEach(comparison::check);
             var exact = nodes.stream()
                     .filter(node -> comparison.isExact(node)
-                            && (!node.records.isEmpty() || node.rows.filter(rows -> !rows.changes().isEmpty()).isPresent()))
+                            && (!node.records.isEmpty()
+                                    || node.rows
+                                            .filter(rows -> !rows.changes().isEmpty())
+                                            .isPresent()))
                     .map(node -> node.kind);
             return new Coverage(features, exact.collect(Collectors.toSet()));
         } catch (AssertionError | RuntimeException e) {
@@ -83,7 +87,9 @@ public final class RandomJobs {
             input.feed(0, run);
             endWithSilenceIf(endsInSilence, run).finish();
             job = placement.apply(Wiring.job(nodes, true, Optional.empty()), random);
-            assertThat(run.refusalsOf(job)).as("the refusals of an allowed change").isEmpty();
+            assertThat(run.refusalsOf(job))
+                    .as("the refusals of an allowed change")
+                    .isEmpty();
         }
         input.feed(input.runCount() - 1, run);
         endWithSilenceIf(endsInSilence, run);
@@ -109,9 +115,13 @@ public final class RandomJobs {
 
     private static void expectRejection(SeededRun run, SeededJob faulty, Node node, Mistake mistake) {
         if (!mistake.isInManifest()) {
-            assertThat(run.resumeAs(faulty).failure()).as("the failure for the mistake %s in %s", mistake, node).isPresent();
+            assertThat(run.resumeAs(faulty).failure())
+                    .as("the failure for the mistake %s in %s", mistake, node)
+                    .isPresent();
         } else if (mistake == Mistake.NEW_BROADCAST_READER || run.stateEntries().getOrDefault(node.name, 0L) > 0) {
-            assertThat(run.refusalsOf(faulty)).as("the refusals of the mistake %s in %s", mistake, node).isNotEmpty();
+            assertThat(run.refusalsOf(faulty))
+                    .as("the refusals of the mistake %s in %s", mistake, node)
+                    .isNotEmpty();
         }
     }
 

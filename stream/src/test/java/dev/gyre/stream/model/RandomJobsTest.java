@@ -24,7 +24,8 @@ class RandomJobsTest {
         });
         if (SEEDS.count() >= 60) { // notices must not excuse all comparisons
             assertThat(interrupted)
-                    .contains("table", "running aggregate", "window with a trigger", "stream-table join", "count window");
+                    .contains(
+                            "table", "running aggregate", "window with a trigger", "stream-table join", "count window");
         }
     }
 

@@ -52,11 +52,15 @@ record StreamNodes(Draft draft) {
                 () -> broadcast(draft.anyStream(), draft.anySource()),
                 () -> draft.plainTable().map(table -> tableJoin(draft.anyStream(), table)),
                 () -> draft.plainTable().map(table -> tableJoin(draft.anySource(), table)),
-                () -> draft.plainTable().filter(table -> !table.has(Node.Trait.SILENT)).map(this::changedRows)));
+                () -> draft.plainTable()
+                        .filter(table -> !table.has(Node.Trait.SILENT))
+                        .map(this::changedRows)));
         if (draft.purpose != Draft.Purpose.DRIFTING_KEYS) {
             all.add(() -> Optional.of(sortedFold(draft.anyStream())));
             all.add(() -> Optional.of(delayedSum(draft.anyStream())));
-            all.add(() -> Optional.of(draft.anyStream()).filter(input -> draft.usesRecentApi).map(this::finalSum));
+            all.add(() -> Optional.of(draft.anyStream())
+                    .filter(input -> draft.usesRecentApi)
+                    .map(this::finalSum));
         }
         if (draft.purpose == Draft.Purpose.COMPARISON) {
             all.add(() -> Optional.of(unboundedJoin(draft.anyStream(), draft.anyStream())));
@@ -67,34 +71,44 @@ record StreamNodes(Draft draft) {
     Node source(String name) {
         var node = draft.node(name);
         node.watermark = draft.input.watermark(name);
-        return node.stream(draft.input.records(name), wiring -> SeededJob.<Item>source(wiring.flow, name)
-                .assignTimestamps(Item::time)
-                .idleAfter(SeededJob.IDLE_TIMEOUT)
-                .maxOutOfOrderness(SeededJob.DISORDER)
-                .keyBy("key of " + name, Item::key)
-                .map(Item::value));
+        return node.stream(
+                draft.input.records(name),
+                wiring -> SeededJob.<Item>source(wiring.flow, name)
+                        .assignTimestamps(Item::time)
+                        .idleAfter(SeededJob.IDLE_TIMEOUT)
+                        .maxOutOfOrderness(SeededJob.DISORDER)
+                        .keyBy("key of " + name, Item::key)
+                        .map(Item::value));
     }
 
     private Node rekey(Node one, Node other) {
         var node = draft.node("union under a new key", one, other);
-        var expected = Stream.concat(one.records.stream(), other.records.stream().filter(item -> item.value() > 9))
+        var expected = Stream.concat(
+                        one.records.stream(), other.records.stream().filter(item -> item.value() > 9))
                 .map(item -> new Item(item.value() % Input.KEYS, item.value(), item.time()));
-        return node.stream(expected.toList(), wiring -> wiring.stream(one)
-                .values()
-                .union(wiring.stream(other).filter(value -> value > 9).values())
-                .keyBy("key of " + node.name, value -> value % Input.KEYS));
+        return node.stream(
+                expected.toList(),
+                wiring -> wiring.stream(one)
+                        .values()
+                        .union(wiring.stream(other).filter(value -> value > 9).values())
+                        .keyBy("key of " + node.name, value -> value % Input.KEYS));
     }
 
     private Node changedRows(Node table) {
         var expected = new ArrayList<Item>();
-        table.history().changes().forEach((key, changes) -> changes.forEach(change ->
-                change.value().after().ifPresent(row -> expected.add(new Item((Long) key, row, change.time())))));
-        return draft.node("changed rows", table).stream(expected, wiring -> wiring.table(table)
+        table.history()
                 .changes()
-                .filter(change -> !change.isDelete())
-                .entries()
-                .keyBy("key of a row of " + table.name, entry -> (Long) entry.key())
-                .map(entry -> entry.value().row()));
+                .forEach((key, changes) -> changes.forEach(change -> change.value()
+                        .after()
+                        .ifPresent(row -> expected.add(new Item((Long) key, row, change.time())))));
+        return draft.node("changed rows", table).stream(
+                expected,
+                wiring -> wiring.table(table)
+                        .changes()
+                        .filter(change -> !change.isDelete())
+                        .entries()
+                        .keyBy("key of a row of " + table.name, entry -> (Long) entry.key())
+                        .map(entry -> entry.value().row()));
     }
 
     /** With retries, every fourth attempt fails. The second version of the job reverses the choice of order. */
@@ -135,8 +149,10 @@ record StreamNodes(Draft draft) {
                 }
             }
         }
-        return node.stream(expected, wiring -> Wiring.ordered(wiring.stream(input), Optional.empty())
-                .deduplicate(node.name, Duration.ofNanos(MEMORY)));
+        return node.stream(
+                expected,
+                wiring -> Wiring.ordered(wiring.stream(input), Optional.empty())
+                        .deduplicate(node.name, Duration.ofNanos(MEMORY)));
     }
 
     private Node countWindows(Node input) {
@@ -152,8 +168,10 @@ record StreamNodes(Draft draft) {
                 }
             }
         }
-        return node.stream(expected, wiring -> Wiring.ordered(Draft.skipping(wiring.stream(input), skips), lifetime)
-                .countWindow(node.name, 3, slide, Draft.sum(skips)));
+        return node.stream(
+                expected,
+                wiring -> Wiring.ordered(Draft.skipping(wiring.stream(input), skips), lifetime)
+                        .countWindow(node.name, 3, slide, Draft.sum(skips)));
     }
 
     private Node windows(Node input) {
@@ -161,10 +179,12 @@ record StreamNodes(Draft draft) {
         var node = draft.node("window", input).with(Node.Trait.DELAYS, Node.Trait.DEPENDS_ON_END);
         var expected = Pane.of(windows, input.records).stream()
                 .map(pane -> new Item(pane.key(), Item.sum(pane.records()), pane.last()));
-        return node.stream(expected.toList(), wiring -> wiring.stream(input)
-                .window(windows)
-                .aggregate(node.name, Draft.sum(false))
-                .map(WindowResult::value));
+        return node.stream(
+                expected.toList(),
+                wiring -> wiring.stream(input)
+                        .window(windows)
+                        .aggregate(node.name, Draft.sum(false))
+                        .map(WindowResult::value));
     }
 
     /**
@@ -179,7 +199,8 @@ record StreamNodes(Draft draft) {
             BiFunction<Item, Item, Optional<Long>> pairTime,
             Function<Item, Optional<Long>> leftAlone,
             Function<Item, Optional<Long>> rightAlone) {
-        BiFunction<Item, Item, Optional<Long>> match = (a, b) -> a.key() == b.key() ? pairTime.apply(a, b) : Optional.empty();
+        BiFunction<Item, Item, Optional<Long>> match =
+                (a, b) -> a.key() == b.key() ? pairTime.apply(a, b) : Optional.empty();
         var results = new ArrayList<Item>();
         for (var a : left.records) {
             right.records.forEach(b -> match.apply(a, b)
@@ -219,10 +240,14 @@ record StreamNodes(Draft draft) {
                         .filter(time -> b.time() >= a.time() - before && b.time() <= a.time() + after),
                 a -> Optional.of(a.time() + Math.max(0, after)).filter(time -> isOuter),
                 b -> Optional.of(b.time() + Math.max(0, before)).filter(time -> isOuter));
-        return node.stream(expected, wiring -> results(
-                wiring.stream(left).join(wiring.stream(right)).within(Duration.ofNanos(before), Duration.ofNanos(after)),
-                node,
-                isOuter));
+        return node.stream(
+                expected,
+                wiring -> results(
+                        wiring.stream(left)
+                                .join(wiring.stream(right))
+                                .within(Duration.ofNanos(before), Duration.ofNanos(after)),
+                        node,
+                        isOuter));
     }
 
     private Node windowJoin(Node left, Node right) {
@@ -231,18 +256,29 @@ record StreamNodes(Draft draft) {
                 .with(Node.Trait.DELAYS, Node.Trait.DEPENDS_ON_END);
         Function<Item, Optional<Long>> last = item -> Optional.of((item.time() / MEMORY + 1) * MEMORY - 1);
         Function<Item, Optional<Long>> alone = item -> last.apply(item).filter(time -> isOuter);
-        var expected = join(left, right, (a, b) -> last.apply(a).filter(last.apply(b).orElseThrow()::equals), alone, alone);
-        return node.stream(expected, wiring -> results(
-                wiring.stream(left).join(wiring.stream(right)).window(Windows.tumbling(Duration.ofNanos(MEMORY))),
-                node,
-                isOuter));
+        var expected =
+                join(left, right, (a, b) -> last.apply(a).filter(last.apply(b).orElseThrow()::equals), alone, alone);
+        return node.stream(
+                expected,
+                wiring -> results(
+                        wiring.stream(left)
+                                .join(wiring.stream(right))
+                                .window(Windows.tumbling(Duration.ofNanos(MEMORY))),
+                        node,
+                        isOuter));
     }
 
     private Node unboundedJoin(Node left, Node right) {
         var node = draft.node("unbounded join", left, right);
         var expected = join(
-                left, right, (a, b) -> Optional.of(Math.max(a.time(), b.time())), a -> Optional.empty(), b -> Optional.empty());
-        return node.stream(expected, wiring -> results(wiring.stream(left).join(wiring.stream(right)).always(), node, false));
+                left,
+                right,
+                (a, b) -> Optional.of(Math.max(a.time(), b.time())),
+                a -> Optional.empty(),
+                b -> Optional.empty());
+        return node.stream(
+                expected,
+                wiring -> results(wiring.stream(left).join(wiring.stream(right)).always(), node, false));
     }
 
     private Node tableJoin(Node input, Node table) {
@@ -250,12 +286,16 @@ record StreamNodes(Draft draft) {
         var node = draft.node("stream-table join", input, table);
         var expected = Draft.withoutPoison(input.records, skips).stream()
                 .map(item -> item.with(Item.combine(
-                        Optional.of(item.value()), Optional.ofNullable(table.history().at(item.time()).get(item.key())))));
+                        Optional.of(item.value()),
+                        Optional.ofNullable(table.history().at(item.time()).get(item.key())))));
         return node.stream(expected.toList(), wiring -> {
             @SuppressWarnings("unchecked") // the table is not keyed by windows
             var rows = (Table<Long, Long>) (Table<?, Long>) wiring.table(table);
             return Draft.skipping(wiring.stream(input), skips)
-                    .leftJoin(node.name, rows, (value, row) -> Item.combine(Optional.of(Draft.unlessPoison(value, skips)), row));
+                    .leftJoin(
+                            node.name,
+                            rows,
+                            (value, row) -> Item.combine(Optional.of(Draft.unlessPoison(value, skips)), row));
         });
     }
 
@@ -267,21 +307,34 @@ record StreamNodes(Draft draft) {
         var node = draft.node("complete broadcast", input);
         var rows = Input.CONSTANT_ROWS.stream().collect(Collectors.toMap(row -> row, row -> row));
         var expected = input.records.stream().map(item -> item.with(resultOf(item.value(), rows, item.value())));
-        return node.stream(expected.toList(), wiring -> wiring.stream(input)
-                .process(node.name, wiring.constants(), (Long value, Map<Long, Long> map, ProcessContext<Long, Long> context) ->
-                        context.emit(resultOf(value, map, value))));
+        return node.stream(
+                expected.toList(),
+                wiring -> wiring.stream(input)
+                        .process(
+                                node.name,
+                                wiring.constants(),
+                                (Long value, Map<Long, Long> map, ProcessContext<Long, Long> context) ->
+                                        context.emit(resultOf(value, map, value))));
     }
 
     /** The map has three keys. Updates of one key and timestamp would race, so such input is not used. */
     private Optional<Node> broadcast(Node input, Node source) {
         boolean skips = draft.recently();
-        var updates = source.records.stream().filter(item -> item.key() == 0).sorted(Item.ORDER).toList();
-        if (updates.stream().map(item -> List.of(item.value() % 3, item.time())).distinct().count() < updates.size()) {
+        var updates = source.records.stream()
+                .filter(item -> item.key() == 0)
+                .sorted(Item.ORDER)
+                .toList();
+        if (updates.stream()
+                        .map(item -> List.of(item.value() % 3, item.time()))
+                        .distinct()
+                        .count()
+                < updates.size()) {
             return Optional.empty();
         }
         var node = draft.node("broadcast", input, source).with(Node.Trait.DELAYS, Node.Trait.DEPENDS_ON_END);
         var history = new History();
-        updates.forEach(item -> history.set(item.value() % 3, item.time(), Optional.of(item.value()).filter(row -> row > 4)));
+        updates.forEach(item -> history.set(
+                item.value() % 3, item.time(), Optional.of(item.value()).filter(row -> row > 4)));
         if (draft.input.runCount() > 1
                 && draft.input.records(source.kind, 0).stream().anyMatch(item -> item.key() == 0)) {
             node.mistakes.add(Mistake.NEW_BROADCAST_READER);
@@ -317,7 +370,8 @@ record StreamNodes(Draft draft) {
         for (var item : source.records) {
             var own = expiries.computeIfAbsent(item.key(), first -> new HashMap<>());
             own.merge(item.value() % 4, item.time() + MEMORY, (old, renewed) -> old > item.time() ? old : renewed);
-            expected.add(item.with(own.values().stream().filter(expiry -> expiry > item.time()).count()));
+            expected.add(item.with(
+                    own.values().stream().filter(expiry -> expiry > item.time()).count()));
         }
         return node.stream(expected, wiring -> wiring.stream(source).process(node.name, new RecentValues()));
     }
@@ -348,9 +402,11 @@ record StreamNodes(Draft draft) {
                 expected.add(item.with(state));
             }
         }
-        return node.stream(expected, wiring -> wiring.stream(input)
-                .inTimeOrder(node.name, Comparator.naturalOrder())
-                .fold("fold after " + node.name, 0L, (state, value) -> Item.combine(state, value.longValue())));
+        return node.stream(
+                expected,
+                wiring -> wiring.stream(input)
+                        .inTimeOrder(node.name, Comparator.naturalOrder())
+                        .fold("fold after " + node.name, 0L, (state, value) -> Item.combine(state, value.longValue())));
     }
 
     /** A function in time order, which reports the sum of a key's records a while after each of them. */
@@ -365,9 +421,10 @@ record StreamNodes(Draft draft) {
                     .distinct()
                     .forEach(time -> expected.add(new Item(all.key(), all.sumThrough(time), time)));
         }
-        return node.stream(expected, wiring -> Draft.skipping(wiring.stream(input), skips)
-                .byTime()
-                .process(node.name, new DelayedSum(skips)));
+        return node.stream(
+                expected,
+                wiring ->
+                        Draft.skipping(wiring.stream(input), skips).byTime().process(node.name, new DelayedSum(skips)));
     }
 
     private record DelayedSum(boolean skips) implements ProcessFunction<Long, Long, Long> {
@@ -391,7 +448,9 @@ record StreamNodes(Draft draft) {
 
     private Node finalSum(Node input) {
         var node = draft.node("final aggregate", input).with(Node.Trait.FINAL);
-        var expected = Item.byKey(input.records).stream().map(own -> own.getFirst().with(Item.sum(own)));
-        return node.stream(expected.toList(), wiring -> wiring.stream(input).finalAggregate(node.name, Draft.sum(false)));
+        var expected =
+                Item.byKey(input.records).stream().map(own -> own.getFirst().with(Item.sum(own)));
+        return node.stream(
+                expected.toList(), wiring -> wiring.stream(input).finalAggregate(node.name, Draft.sum(false)));
     }
 }

@@ -53,7 +53,8 @@ record TableNodes(Draft draft) {
                 }
                 long next = Math.max(watermark, own.getLast().time());
                 lifetime.filter(given -> life.getLast().time() + given.nanos() <= next)
-                        .ifPresent(given -> history.expire(life.getLast().key(), life.getLast().time() + given.nanos(), given));
+                        .ifPresent(given -> history.expire(
+                                life.getLast().key(), life.getLast().time() + given.nanos(), given));
             }
         }
         return history;
@@ -64,7 +65,9 @@ record TableNodes(Draft draft) {
         boolean skips = draft.recently();
         var node = draft.node("table", input);
         Function<List<Item>, History> model = items -> perKey(
-                Draft.withoutPoison(items, skips).stream().filter(item -> item.value() != UNWANTED).toList(),
+                Draft.withoutPoison(items, skips).stream()
+                        .filter(item -> item.value() != UNWANTED)
+                        .toList(),
                 lifetime,
                 node.watermark,
                 life -> rowOf(life.getLast().value()));
@@ -75,7 +78,9 @@ record TableNodes(Draft draft) {
             }
             if (draft.input.runCount() > 1
                     && lifetime.isEmpty()
-                    && !model.apply(draft.input.records(input.kind, 0)).at(Long.MAX_VALUE).isEmpty()
+                    && !model.apply(draft.input.records(input.kind, 0))
+                            .at(Long.MAX_VALUE)
+                            .isEmpty()
                     && !model.apply(last).changes().isEmpty()) {
                 node.mistakes.add(Mistake.ROW_TYPE);
             }
@@ -87,8 +92,10 @@ record TableNodes(Draft draft) {
                             .filter(value -> passesNull || value != UNWANTED)
                             .map(TableNodes::nullIfUnwanted);
                     return Wiring.ordered(Draft.skipping(wanted, skips), lifetime)
-                            .asTable(node.name, value -> rowOf(Draft.unlessPoison(value, skips))
-                                    .map(row -> storesText ? (Object) row.toString() : row))
+                            .asTable(
+                                    node.name,
+                                    value -> rowOf(Draft.unlessPoison(value, skips))
+                                            .map(row -> storesText ? (Object) row.toString() : row))
                             .map(row -> Long.valueOf(row.toString()));
                 })
                 .expiring(lifetime)
@@ -105,16 +112,22 @@ record TableNodes(Draft draft) {
         boolean skips = draft.recently();
         var node = draft.node("running aggregate", input);
         var expected = perKey(
-                Draft.withoutPoison(input.records, skips), lifetime, node.watermark, life -> Optional.of(Item.sum(life)));
-        return node.table(expected, wiring -> Wiring.ordered(Draft.skipping(wiring.stream(input), skips), lifetime)
-                        .aggregate(node.name, Draft.sum(skips)))
+                Draft.withoutPoison(input.records, skips),
+                lifetime,
+                node.watermark,
+                life -> Optional.of(Item.sum(life)));
+        return node.table(
+                        expected,
+                        wiring -> Wiring.ordered(Draft.skipping(wiring.stream(input), skips), lifetime)
+                                .aggregate(node.name, Draft.sum(skips)))
                 .expiring(lifetime)
                 .with(Node.Trait.CONVERGES, lifetime.isEmpty());
     }
 
     private Optional<Node> triggeredWindows(Node input) {
         var windows = Pane.draw(draft.random);
-        var lifetime = draft.purpose == Draft.Purpose.COMPARISON ? draft.maybeLifetime() : Optional.of(draft.lifetime());
+        var lifetime =
+                draft.purpose == Draft.Purpose.COMPARISON ? draft.maybeLifetime() : Optional.of(draft.lifetime());
         boolean skips = draft.recently();
         Trigger<Long> trigger = draft.random.nextBoolean()
                 ? Trigger.everyRecords(1 + draft.random.nextInt(2))
@@ -159,7 +172,8 @@ record TableNodes(Draft draft) {
         input.history().changes().forEach((key, changes) -> {
             long next = Math.max(node.watermark, changes.getLast().time());
             for (var life : Lifetime.split(changes, Timed::time, Optional.of(lifetime))) {
-                life.forEach(change -> expected.set(key, change.time(), change.value().after()));
+                life.forEach(change ->
+                        expected.set(key, change.time(), change.value().after()));
                 if (life.getLast().time() + lifetime.nanos() <= next) {
                     expected.expire(key, life.getLast().time() + lifetime.nanos(), lifetime);
                 }
@@ -171,7 +185,9 @@ record TableNodes(Draft draft) {
     }
 
     private static Node derive(
-            Node node, Function<List<Map<Object, Long>>, Map<Object, Long>> rows, Function<Wiring, Table<?, Long>> adds) {
+            Node node,
+            Function<List<Map<Object, Long>>, Map<Object, Long>> rows,
+            Function<Wiring, Table<?, Long>> adds) {
         node.derivation = Optional.of(rows);
         return node.table(History.derive(node.inputs.stream().map(Node::history).toList(), rows), adds);
     }
@@ -192,8 +208,11 @@ record TableNodes(Draft draft) {
                         draft.node("filter and map", input),
                         tables -> rows(
                                 tables.getFirst().keySet(),
-                                key -> find(tables.getFirst(), key).filter(row -> row % 5 != 1).map(row -> row / 2)),
-                        wiring -> wiring.table(input).filter(row -> row % 5 != 1).map(row -> row / 2))
+                                key -> find(tables.getFirst(), key)
+                                        .filter(row -> row % 5 != 1)
+                                        .map(row -> row / 2)),
+                        wiring ->
+                                wiring.table(input).filter(row -> row % 5 != 1).map(row -> row / 2))
                 .with(Node.Trait.KEYED_BY_WINDOW, input.has(Node.Trait.KEYED_BY_WINDOW));
     }
 
@@ -220,17 +239,19 @@ record TableNodes(Draft draft) {
         }
         return derive(
                 node,
-                tables -> rows(LongStream.range(0, Input.KEYS).boxed().toList(), group -> Optional.of(
-                                tables.getFirst().values().stream()
+                tables -> rows(
+                        LongStream.range(0, Input.KEYS).boxed().toList(),
+                        group -> Optional.of(tables.getFirst().values().stream()
                                         .filter(row -> group.equals(referenceOf(row, mayBeNull)))
                                         .toList())
-                        .filter(rows -> !rows.isEmpty())
-                        .map(rows -> result.apply(rows) % Item.VALUES)),
+                                .filter(rows -> !rows.isEmpty())
+                                .map(rows -> result.apply(rows) % Item.VALUES)),
                 wiring -> {
                     var table = wiring.table(input);
-                    Table.Grouped<Long, Long> groups =
-                            (wiring.makes(Mistake.INSERTED_FILTER, node) ? table.filter(row -> row > 5) : table)
-                                    .groupBy("group of " + node.name, row -> referenceOf(row, mayBeNull));
+                    Table.Grouped<Long, Long> groups = (wiring.makes(Mistake.INSERTED_FILTER, node)
+                                    ? table.filter(row -> row > 5)
+                                    : table)
+                            .groupBy("group of " + node.name, row -> referenceOf(row, mayBeNull));
                     Table<Long, Long> results = switch (kind) {
                         case "count" -> groups.count(node.name);
                         case "fold" -> groups.fold(node.name, 0L, Long::sum, (sum, row) -> sum - row);
@@ -258,14 +279,19 @@ record TableNodes(Draft draft) {
                         keys.retainAll(tables.getLast().keySet());
                     }
                     return rows(
-                            keys, key -> Optional.of(Item.combine(find(tables.getFirst(), key), find(tables.getLast(), key))));
+                            keys,
+                            key -> Optional.of(
+                                    Item.combine(find(tables.getFirst(), key), find(tables.getLast(), key))));
                 },
                 wiring -> switch (type) {
                     case "inner" ->
-                        wiring.table(left).join(node.name, wiring.table(right), (a, b) -> Item.combine(a, b.longValue()));
+                        wiring.table(left)
+                                .join(node.name, wiring.table(right), (a, b) -> Item.combine(a, b.longValue()));
                     case "left" ->
-                        wiring.table(left).leftJoin(node.name, wiring.table(right), (a, b) -> Item.combine(Optional.of(a), b));
-                    default -> wiring.table(left).fullJoin(node.name, wiring.table(right), (a, b) -> Item.combine(a, b));
+                        wiring.table(left)
+                                .leftJoin(node.name, wiring.table(right), (a, b) -> Item.combine(Optional.of(a), b));
+                    default ->
+                        wiring.table(left).fullJoin(node.name, wiring.table(right), (a, b) -> Item.combine(a, b));
                 });
     }
 
@@ -279,13 +305,23 @@ record TableNodes(Draft draft) {
                         tables -> rows(tables.getFirst().keySet(), key -> {
                             var own = find(tables.getFirst(), key);
                             var referred = find(tables.getLast(), foreignKey.apply(own.orElseThrow()));
-                            return isInner && referred.isEmpty() ? Optional.empty() : Optional.of(Item.combine(own, referred));
+                            return isInner && referred.isEmpty()
+                                    ? Optional.empty()
+                                    : Optional.of(Item.combine(own, referred));
                         }),
                         wiring -> isInner
                                 ? wiring.table(left)
-                                        .join(node.name, wiring.table(right), foreignKey, (a, b) -> Item.combine(a, b.longValue()))
+                                        .join(
+                                                node.name,
+                                                wiring.table(right),
+                                                foreignKey,
+                                                (a, b) -> Item.combine(a, b.longValue()))
                                 : wiring.table(left)
-                                        .leftJoin(node.name, wiring.table(right), foreignKey, (a, b) -> Item.combine(Optional.of(a), b)))
+                                        .leftJoin(
+                                                node.name,
+                                                wiring.table(right),
+                                                foreignKey,
+                                                (a, b) -> Item.combine(Optional.of(a), b)))
                 .with(Node.Trait.KEYED_BY_WINDOW, left.has(Node.Trait.KEYED_BY_WINDOW));
     }
 }

@@ -37,7 +37,8 @@ final class Wiring {
             var wiring = new Wiring(flow.types(Item.class), isSecondVersion, mistake);
             for (var node : nodes) {
                 wiring.added.put(node, node.definition.apply(wiring));
-                KeyedStream<?, ?> output = node.rows.isPresent() ? wiring.table(node).changes() : wiring.stream(node);
+                KeyedStream<?, ?> output =
+                        node.rows.isPresent() ? wiring.table(node).changes() : wiring.stream(node);
                 output.entries().sink(sinkOf(node), SeededJob.sink(sinkOf(node)));
             }
             if (wiring.constants == null) {

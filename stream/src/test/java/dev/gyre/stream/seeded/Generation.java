@@ -169,8 +169,9 @@ final class Generation {
 
     Map<String, Long> stateEntries() {
         var entries = new TreeMap<String, Long>();
-        nodes.forEach(node -> node.worker().keyedOperators().forEach(
-                operator -> entries.merge(operator.name(), operator.stateEntries(), Long::sum)));
+        nodes.forEach(node -> node.worker()
+                .keyedOperators()
+                .forEach(operator -> entries.merge(operator.name(), operator.stateEntries(), Long::sum)));
         return entries;
     }
 

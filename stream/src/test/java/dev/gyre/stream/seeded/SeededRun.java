@@ -99,7 +99,9 @@ public final class SeededRun {
     public SeededRun partition(String source, int partition, List<?> records) {
         input(source)
                 .computeIfAbsent("p" + partition, first -> new ArrayList<>())
-                .addAll(records.stream().map(record -> new Entry(record, lastPhase)).toList());
+                .addAll(records.stream()
+                        .map(record -> new Entry(record, lastPhase))
+                        .toList());
         return this;
     }
 
@@ -126,7 +128,8 @@ public final class SeededRun {
 
     /** Returns the verdicts by which the manifest of the last snapshot refuses {@code next}. */
     public List<CompatibilityReport.Finding> refusalsOf(SeededJob next) {
-        return Compatibility.compare(stored.describe(job.plan.manifest()), next.plan.program()).refusals();
+        return Compatibility.compare(stored.describe(job.plan.manifest()), next.plan.program())
+                .refusals();
     }
 
     /**
