@@ -27,6 +27,11 @@
       <artifactId>gyre-formats</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-rocksdb</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- A cluster has Flink's classes, and a job's jar must not contain them. -->
     <dependency>
       <groupId>org.apache.flink</groupId>

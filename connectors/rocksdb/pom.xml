@@ -57,6 +57,29 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <!-- The model test of gyre-stream also runs on disk. Sharing its sources avoids publishing a jar of tests. -->
+              <compileSourceRoots>
+                <root>${project.basedir}/src/test/java</root>
+                <root>${project.basedir}/../../stream/src/test/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>dev/gyre/rocksdb/**</include>
+                <include>dev/gyre/stream/model/**</include>
+                <include>dev/gyre/stream/seeded/**</include>
+              </testIncludes>
+              <testExcludes>
+                <exclude>dev/gyre/stream/**/*Test.java</exclude>
+              </testExcludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>

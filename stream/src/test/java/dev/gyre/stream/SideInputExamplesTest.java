@@ -3,6 +3,7 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.stream.api.AsyncOptions;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.WindowResult;
@@ -10,9 +11,11 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.testing.SimulatedCalls;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -93,6 +96,23 @@ class SideInputExamplesTest {
         run(invoicing(billing));
 
         assertThat(results).isEqualTo(INVOICES);
+    }
+
+    @Test
+    void failedCallsAreRepeated() throws InterruptedException {
+        var failed = new HashSet<Long>();
+        Billing billing = order -> failed.add(order.id())
+                ? CompletableFuture.failedFuture(new IOException("unavailable"))
+                : CompletableFuture.completedFuture(new Invoice(order.id(), order.cents()));
+        run(job(flow -> {
+            var orders = orders(flow);
+            AsyncOptions options = AsyncOptions.of(100, Duration.ofSeconds(5))
+                    .withRetries(3, Duration.ofMillis(100))
+                    .unordered();
+            Stream<Invoice> invoices = orders.mapAsync("invoices", options, billing::invoice);
+            return invoices;
+        }));
+        assertThat(results).containsExactlyInAnyOrderElementsOf(INVOICES);
     }
 
     private record Call(Order order, CompletableFuture<Invoice> answer) {}

@@ -268,7 +268,9 @@ class TablesExamplesTest {
                             .mapWithKey((key, update) -> new Score(key.outer(), key.inner(), update.value()))
                             .groupBy("hour", Score::hour)
                             .top("leaders", 3, Score::orders);
-                    return leaders.map(scores -> scores.getFirst().customer()).changes().values();
+                    return leaders.map(scores -> scores.getFirst().customer())
+                            .changes()
+                            .values();
                 }))
                 .containsExactlyInAnyOrder("+ann", "+bob");
     }

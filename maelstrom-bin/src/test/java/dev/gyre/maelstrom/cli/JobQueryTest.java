@@ -167,6 +167,11 @@ class JobQueryTest {
     }
 
     private void assertCommandQueries(Map<String, String> environment, List<String> options) {
+        assertThat(run(environment, options, "query", "total", "--after", "alice", "--limit", "5"))
+                .isZero();
+        assertThat(output()).contains("[{\"key\":\"bob\",\"value\":50}]");
+        assertThat(run(environment, options, "query", "total")).isEqualTo(2);
+        assertThat(output()).contains("name a KEY, or a range");
         assertThat(run(environment, options, "query", "total", "alice"))
                 .as(output())
                 .isZero();
@@ -201,6 +206,12 @@ class JobQueryTest {
             running.await();
 
             assertCommandQueries(Map.of(), List.of("--at", server.uri().toString()));
+            try (var range = server.uri()
+                    .resolve("/query?operator=total&before=bob")
+                    .toURL()
+                    .openStream()) {
+                assertThat(range).asString(StandardCharsets.UTF_8).contains("[{\"key\":\"alice\",\"value\":123}]");
+            }
         }
     }
 }

@@ -8,6 +8,7 @@ import java.lang.reflect.WildcardType;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -132,7 +133,9 @@ final class TypeRegistryBuilder {
 
     private static String nameOf(Class<?> type, @Nullable String name) {
         // The records of built-in operators must leave their simple names to the application.
-        var prefix = type.getPackageName().equals("dev.gyre.stream.table") ? "gyre." : "";
+        boolean isOwn =
+                List.of("dev.gyre.stream.table", "dev.gyre.stream.process").contains(type.getPackageName());
+        var prefix = isOwn ? "gyre." : "";
         var given = name == null ? prefix + type.getSimpleName() : name;
         if (given.isEmpty() || given.length() > MAX_NAME) {
             throw refused(type.getName() + " must be registered under a name of 1 to " + MAX_NAME

@@ -11,6 +11,7 @@ import dev.gyre.stream.operator.Stateless;
 import dev.gyre.stream.process.FunctionCalls;
 import dev.gyre.stream.process.GuardedCalls;
 import dev.gyre.stream.process.ProcessDefinition;
+import dev.gyre.stream.process.ProcessDefinition.Failures;
 import dev.gyre.stream.process.ProcessOperator;
 import dev.gyre.stream.process.SilentChange;
 import dev.gyre.stream.state.TypeCheck;
@@ -48,7 +49,8 @@ public final class ProcessVertexBuilder {
      */
     public ProcessVertexBuilder input(Vertex input, ProcessDefinition.Input inputSettings, FailedRecordPolicy policy) {
         inputs.add(input);
-        settings.add(policy.skips() ? inputSettings.withFailures(ProcessDefinition.Failures.SKIP) : inputSettings);
+        var skipping = policy.handler().isPresent() ? Failures.DIVERT : Failures.SKIP;
+        settings.add(policy.skips() ? inputSettings.withFailures(skipping) : inputSettings);
         errors.add(policy);
         return this;
     }
@@ -148,7 +150,7 @@ public final class ProcessVertexBuilder {
                 all = all.free("time to live of " + spec, spec.timeToLive().get());
             }
         }
-        graph.declare(name, all);
+        graph.declare(name, isOrdered ? all.storedSince(ProcessDefinition.FORMAT) : all);
         return definition;
     }
 }

@@ -186,6 +186,11 @@ final class BroadcastMap {
         return hashed.size();
     }
 
+    /** Returns the number of keys that an iteration visits. */
+    int visitedKeys() {
+        return sorted.size();
+    }
+
     void write(ValueWriter out) {
         out.write(knownFrom);
         out.write((long) hashed.size());

@@ -4,6 +4,7 @@ import dev.gyre.stream.api.KeyedProcess;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.operator.FailedRecordSkipper;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.process.ProcessDefinition.Failures;
 import dev.gyre.stream.state.StateBackend;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,11 +120,13 @@ public final class GuardedCalls extends FunctionCalls {
 
     @Override
     void refuse(int side, Object record, Throwable thrown) {
-        if (!skipsFailures(side) || FailedRecordSkipper.isFatal(thrown)) {
+        boolean diverts = failures(side) == Failures.DIVERT;
+        if ((!diverts && failures(side) != Failures.SKIP) || FailedRecordSkipper.isFatal(thrown)) {
             throw failure(side, record, thrown);
         }
         var failure = FailedRecordSkipper.failed(record, thrown);
-        next.record(key(), countOutput(), side == LEFT ? failure : new OfRightInput(failure), outputTime());
+        int hash = diverts ? countOutput() : cursor.hash;
+        next.record(key(), hash, side == LEFT ? failure : new OfRightInput(failure), outputTime());
     }
 
     @Override

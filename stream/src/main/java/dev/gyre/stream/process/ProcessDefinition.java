@@ -37,6 +37,9 @@ public record ProcessDefinition(
         boolean handlesEnd,
         boolean firesWhenIdle,
         Surroundings surroundings) {
+    /** The stored format in which waiting records and their operators got their present layout. */
+    public static final int FORMAT = 15;
+
     /** The name of the column of the records that wait for the watermark. */
     static final String BUFFER = "(input)";
 
@@ -80,6 +83,8 @@ public record ProcessDefinition(
         /** The job restarts, although the application could skip the record with {@code onError}. */
         RESTART,
         SKIP,
+        /** The record is skipped, and goes to a stream of its own. */
+        DIVERT,
         /** The job restarts. The records are changes of a table, which cannot be skipped. */
         NEVER_SKIP
     }

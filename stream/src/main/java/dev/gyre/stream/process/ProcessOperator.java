@@ -236,18 +236,18 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         throw failure(side, record, thrown);
     }
 
-    final boolean skipsFailures(int side) {
-        return definition.inputs().get(side).failures() == Failures.SKIP;
+    final Failures failures(int side) {
+        return definition.inputs().get(side).failures();
     }
 
     /** Returns {@code thrown}, to which the stage adds the record, unless it has to be marked as one that cannot be skipped. */
     final RuntimeException failureOnArrival(int side, Object record, RuntimeException thrown) {
-        return definition.inputs().get(side).failures() == Failures.NEVER_SKIP ? failure(side, record, thrown) : thrown;
+        return failures(side) == Failures.NEVER_SKIP ? failure(side, record, thrown) : thrown;
     }
 
     final RecordFailure failure(int side, Object record, Throwable thrown) {
         var culprit = isOrdered ? this : null; // in arrival order, a keyed operator further on may have thrown
-        boolean isSkippable = definition.inputs().get(side).failures() != Failures.NEVER_SKIP;
+        boolean isSkippable = failures(side) != Failures.NEVER_SKIP;
         return RecordFailure.of(culprit, SilentChange.unwrap(record), thrown, isSkippable);
     }
 
@@ -815,7 +815,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         if (builtIn != null) {
             builtIn.rowStates().forEach(spec -> states.add(spec.name()));
         }
-        if (!states.isEmpty() && definition.inputs().getFirst().failures() != Failures.NEVER_SKIP) {
+        if (!states.isEmpty() && failures(LEFT) != Failures.NEVER_SKIP) {
             states.add(ProcessDefinition.BUFFER);
         }
         return new TypeCheck.Rows(states, definition.surroundings().mayMixTypes());

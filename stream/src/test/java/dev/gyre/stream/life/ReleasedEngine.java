@@ -17,10 +17,10 @@ import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the stream module of release c6f5d1cb, and the simulation of this package on top of it. Everything else,
- * including Raft and the simulator, is the current code.
+ * Loads the stream module of a release, and tests on top of it. Everything else, including Raft and the simulator, is the
+ * current code.
  */
-final class ReleasedEngine extends URLClassLoader {
+public final class ReleasedEngine extends URLClassLoader {
     private static final String COMMIT = "c6f5d1cb";
     private static final String STREAM = "dev.gyre.stream.";
     private static final Path TESTS = Path.of("src/test/java/dev/gyre/stream");
@@ -34,22 +34,38 @@ final class ReleasedEngine extends URLClassLoader {
             "timestamps = timestamps.strict();",
             "throw new AssertionError(\"the release has no strict mode\");");
 
-    private ReleasedEngine(Path classes) throws IOException {
-        super(new URL[] {classes.toUri().toURL()}, ReleasedEngine.class.getClassLoader());
+    private ReleasedEngine(URL... classes) {
+        super(classes, ReleasedEngine.class.getClassLoader());
     }
 
-    /** Compiles the simulation, and as much of the release as it uses, in an empty folder. */
+    /**
+     * Compiles a release in an empty folder, and loads the current classes of the tests on top of it. These must not call what
+     * the release lacks.
+     */
+    public static ReleasedEngine of(String commit, Path folder) throws IOException, InterruptedException {
+        var classes = Files.createDirectory(folder.resolve("classes"));
+        var archive = archive(commit, folder);
+        try (var zip = FileSystems.newFileSystem(archive);
+                var files = Files.walk(zip.getPath("/"))) {
+            compile(files.filter(file -> file.toString().endsWith(".java")).toList(), archive, classes);
+        }
+        return new ReleasedEngine(
+                classes.toUri().toURL(),
+                ReleasedEngine.class.getProtectionDomain().getCodeSource().getLocation());
+    }
+
+    /** Compiles the simulation of this package, and as much of release c6f5d1cb as it uses, in an empty folder. */
     static ReleasedEngine compileIn(Path folder) throws IOException, InterruptedException {
         var classes = Files.createDirectory(folder.resolve("classes"));
-        compile(adaptedSimulation(folder), archive(folder), classes);
-        return new ReleasedEngine(classes);
+        compile(adaptedSimulation(folder), archive(COMMIT, folder), classes);
+        return new ReleasedEngine(classes.toUri().toURL());
     }
 
-    private static Path archive(Path folder) throws IOException, InterruptedException {
+    private static Path archive(String commit, Path folder) throws IOException, InterruptedException {
         var archive = folder.resolve("sources.zip").toAbsolutePath();
         var log = folder.resolve("git.log");
         int code = new ProcessBuilder(
-                        "git", "-C", "..", "archive", "--output=" + archive, COMMIT, "stream/src/main/java/dev")
+                        "git", "-C", "..", "archive", "--output=" + archive, commit, "stream/src/main/java/dev")
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start()
@@ -57,7 +73,7 @@ final class ReleasedEngine extends URLClassLoader {
         assertThat(code)
                 .as(
                         "commit %s is not in this clone: run \"git fetch --unshallow\". git: %s",
-                        COMMIT, Files.readString(log))
+                        commit, Files.readString(log))
                 .isZero();
         return archive;
     }

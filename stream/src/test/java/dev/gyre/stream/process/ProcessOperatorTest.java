@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -264,6 +266,34 @@ class ProcessOperatorTest {
 
         assertThat(output).containsExactly("v[a, b]@9", "-[b]@10", "watermark 20");
         assertThat(operator.stateEntries()).isZero();
+    }
+
+    @Test
+    void laterRecordDoesNotRemoveWhatAnEarlierOneCanStillSee() {
+        at(0, context -> context.state(BRIEF_LIST).add("a"));
+        at(20, context -> context.emit(context.state(BRIEF_LIST).toList()));
+        at(5, context -> context.emit(context.state(BRIEF_LIST).toList()));
+        assertThat(output).containsExactly("[]@20", "[a]@5");
+    }
+
+    @Test
+    void sizeOfALargeListWithATimeToLiveEqualsTheNumberOfItsElements() {
+        var random = new Random(1);
+        var sizes = new TreeSet<Long>();
+        for (int time = 0; time < 3_000; time++) {
+            at(time / 20 + random.nextInt(8), context -> {
+                var list = context.state(BRIEF_LIST);
+                switch (random.nextInt(500)) {
+                    case 0 -> list.clear();
+                    case 1, 2, 3, 4, 5, 6, 7, 8, 9 -> list.pollFirst();
+                    default -> list.add("a");
+                }
+                assertThat(list.size()).isEqualTo(list.toList().size());
+                sizes.add(list.size());
+            });
+            operator.watermark(time / 20 - 1);
+        }
+        assertThat(sizes.last()).isGreaterThan(100);
     }
 
     @Test
