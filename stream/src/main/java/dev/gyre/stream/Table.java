@@ -259,7 +259,7 @@ public final class Table<K, V> {
         changes.graph().registerType(ForeignKeyJoin.Match.class);
         changes.graph().registerType(ForeignKeyJoin.NullForeignKey.class);
         boolean keepsUnmatched = type.equals("left");
-        TableInput<F, GroupChange<F, V>> referring = regroup("foreign key", (key, change, out) -> {
+        TableInput<F, GroupChange<F, V>> referring = regroup("foreign key of " + name, "foreign key", (key, change, out) -> {
             Function<V, @Nullable Object> referred = row -> {
                 Object found = foreignKey.apply(row);
                 return found == null && keepsUnmatched ? new ForeignKeyJoin.NullForeignKey(key) : found;
@@ -290,14 +290,14 @@ public final class Table<K, V> {
      */
     public <G> Grouped<G, V> groupBy(String name, Function<? super V, ? extends @Nullable G> group) {
         return new Grouped<>(
-                changes.graph(), regroup(name, (key, change, out) -> GroupChange.split(key, change, group, out)));
+                changes.graph(), regroup("groupBy " + name, name, (key, change, out) -> GroupChange.split(key, change, group, out)));
     }
 
     /** Partitions the {@link GroupChange}s that {@code split} emits by their groups. */
     @SuppressWarnings("unchecked") // the step computes groups of this type
-    private <G> TableInput<G, GroupChange<G, V>> regroup(String label, ChangeStep.Step<K, V> split) {
+    private <G> TableInput<G, GroupChange<G, V>> regroup(String step, String label, ChangeStep.Step<K, V> split) {
         changes.graph().registerType(GroupChange.class);
-        KeyedStream<G, ?> regrouped = apply("regroup", split)
+        KeyedStream<G, ?> regrouped = apply(step, split)
                 .values()
                 .keyBy(label, change -> ((GroupChange<G, V>) SilentChange.unwrap(change)).group());
         return TableInput.ofChanges(regrouped, lineage(), isSilent);

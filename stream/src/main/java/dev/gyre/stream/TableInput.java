@@ -175,7 +175,7 @@ final class TableInput<K, T> {
         return table.map(lineage -> declaration
                         .derivedFrom(role, lineage.operator)
                         .fixedUnlessAccepted(
-                                "steps after its " + role,
+                                role.replace("table", "input steps"),
                                 lineage.steps.isEmpty() ? "none" : String.join(", ", lineage.steps),
                                 "the rows that it has stored would be retracted wrongly"))
                 .orElse(declaration);

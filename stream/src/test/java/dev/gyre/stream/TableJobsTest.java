@@ -9,6 +9,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.Trigger;
 import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.metrics.OperatorMetrics;
@@ -113,6 +114,22 @@ class TableJobsTest {
                 List.of(89L, 91L),
                 (left, right) -> divertingOuterJoin(left.join(right).window(windows)));
         assertThat(output).containsExactlyInAnyOrder("late right 89", "95+91");
+    }
+
+    @Test
+    void statusOfACompletedJobHasTheNoticesOfAllWorkers() throws InterruptedException {
+        var job = Job.named("job", flow -> flow.source("numbers", Sources.range(0, 100))
+                .keyBy("number", number -> number)
+                .onError()
+                .asTable("rows", number -> Optional.of(Math.floorDiv(number, 0L)))
+                .changes()
+                .values()
+                .discard());
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(3))) {
+            running.await();
+            assertThat(((Answer.Standing) running.status().join()).notices())
+                    .anyMatch(notice -> notice.startsWith("100 records of \"rows\" failed and were skipped"));
+        }
     }
 
     @Test

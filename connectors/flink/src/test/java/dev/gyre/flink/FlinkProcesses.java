@@ -55,7 +55,7 @@ final class FlinkProcesses implements AutoCloseable {
     /** Starts the job manager. Logs and temporary files go to {@code folder}. */
     FlinkProcesses(Path folder) throws Exception {
         this.folder = folder;
-        var loopback = InetAddress.getByName(LOOPBACK);
+        var loopback = InetAddress.getAllByName(LOOPBACK)[0];
         try (var rpc = new ServerSocket(0, 1, loopback);
                 var rest = new ServerSocket(0, 1, loopback)) {
             rpcPort = rpc.getLocalPort();

@@ -113,7 +113,7 @@ public final class ProcessVertexBuilder {
         if (errors.size() == 1 || !errors.getLast().skips()) {
             return rest;
         }
-        Function<Object, ?> unwrap = GuardedCalls.OfRightInput::unwrap;
+        Function<Object, Object> unwrap = GuardedCalls.OfRightInput::unwrap;
         var unwrapped = graph.stateless("right input", Operators.of(Stateless.Map.class, unwrap), rest);
         return errors.getLast().guardJoin(graph, name, unwrapped);
     }

@@ -71,7 +71,7 @@ record StateReader(KeyedStateOperator<?> operator, Types types) {
         var spec = operator instanceof ProcessOperator process ? select(process, state, key) : single(state);
         if (entry.isPresent() && spec.kind() != StateSpec.Kind.MAP) {
             throw Errors.malformed(
-                    "the query names an entry, but that state of " + Errors.quoted(name()) + " is not a map");
+                    "the query names " + (keyOrRange(entry.get()) instanceof KeyRange ? "a key and a range of its entries" : "an entry") + ", but that state of " + Errors.quoted(name()) + " is not a map");
         }
         if (key instanceof KeyRange && spec.kind() != StateSpec.Kind.VALUE) {
             throw Errors.malformed("the query names a range of keys, but that state of " + Errors.quoted(name())
@@ -120,7 +120,9 @@ record StateReader(KeyedStateOperator<?> operator, Types types) {
     Optional<Address> resolve(Address given, StateTypeSignature signature) {
         var owner = Errors.quoted(name());
         var keys = KeyTypes.of(signature);
-        var key = parse(given.key, given.state.equals(WINDOW_ROW) ? keys.withWindowStarts() : keys, owner);
+        var key = given.state.equals(WINDOW_ROW)
+                ? parse(given.key, keys.withWindowStarts(), "the rows of " + owner + ", each under a SubKey with the start of its window")
+                : parse(given.key, keys, owner);
         var mapKeys = given.state.equals(WINDOW_ROWS)
                 ? KeyTypes.ofWindowStarts()
                 : KeyTypes.ofMap(signature, given.state.name());

@@ -41,6 +41,17 @@ final class OperatorChanges {
                 + " flow.dropState(\"" + name + "\")";
     }
 
+    /** Returns the remedy for a refusal. A new name alone does not help an operator that needs all changes of a table. */
+    private String remedy() {
+        return program.parameters().getOrDefault(name, List.of()).stream()
+                .filter(parameter -> parameter.rule() == Declaration.Rule.DERIVED)
+                .findFirst()
+                .map(table -> "undo the change, or build the table " + literal(table.value())
+                        + " and the operators after it again under new names, from the start of its input, and discard"
+                        + " their old state with flow.dropState")
+                .orElse(advice(name));
+    }
+
     void compare(Manifest.Operator former, Manifest.Operator current) {
         if (!former.kind().equals(current.kind())) {
             refuse(differs("kind", current.kind(), former.kind()), "the state would be misread");
@@ -205,7 +216,7 @@ final class OperatorChanges {
     }
 
     private void refuse(String what, String harm) {
-        changes.add(new Change(Verdict.REFUSE, what, harm + "; " + advice(name)));
+        changes.add(new Change(Verdict.REFUSE, what, harm + "; " + remedy()));
     }
 
     private void refuseUnlessAccepted(String what, String harm, String property, String former) {
@@ -215,7 +226,7 @@ final class OperatorChanges {
             changes.add(new Change(
                     Verdict.REFUSE,
                     what,
-                    harm + "; " + advice(name) + ", or, if the state is still valid, call flow.acceptChange("
+                    harm + "; " + remedy() + ", or, if the state is still valid, call flow.acceptChange("
                             + literal(name) + ", " + literal(property) + ", " + literal(former) + ")"));
         }
     }

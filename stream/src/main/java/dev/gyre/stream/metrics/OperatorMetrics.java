@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param recordsOut the records that it has passed on; for a sink, those that its writer has accepted
  * @param inPerSecond the rate of {@code recordsIn} between the last two measurements
  * @param outPerSecond the rate of {@code recordsOut} between the last two measurements
- * @param lateRecords the records that it has dropped or diverted because they were late
+ * @param lateRecords the records that it has dropped, diverted or processed out of order because they were late
  * @param failedRecords the records that it has skipped or diverted under {@code onError}
  * @param watermarkNanos the lowest watermark of the workers that have one, in nanoseconds since the epoch; empty before
  *     the first watermark and after the final one

@@ -325,6 +325,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private void measure() {
         if (worker != null) {
             guarded(() -> monitor.sample(!settings.startsTogether() || discovery.isLister()));
+            updateNotices(); // at the end of the input too, so that the status of a completed job is final
         }
     }
 

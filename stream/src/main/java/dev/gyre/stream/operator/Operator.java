@@ -132,7 +132,7 @@ public abstract class Operator {
         return recordsIn;
     }
 
-    /** Returns how many records this operator has dropped or diverted because they were late. */
+    /** Returns how many records this operator has dropped, diverted or processed out of order because they were late. */
     public long lateRecords() {
         return 0;
     }

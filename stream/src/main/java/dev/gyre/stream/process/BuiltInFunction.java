@@ -30,7 +30,7 @@ public interface BuiltInFunction {
         return true;
     }
 
-    /** Returns the states that hold rows of a table, whose type must not change between two runs. */
+    /** Returns the states that hold rows of a table or accumulators, whose type must not change between two runs. */
     default List<StateSpec<?>> rowStates() {
         return List.of();
     }

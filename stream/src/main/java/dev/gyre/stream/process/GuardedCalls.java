@@ -21,7 +21,7 @@ public final class GuardedCalls extends FunctionCalls {
     /** The wrapper of a failure of the right input, which lets it pass the filter for those of the left one. */
     public record OfRightInput(Object failure) {
         /** Returns the failure in {@code value} if that is a wrapper, and otherwise {@code value} itself. */
-        public static @Nullable Object unwrap(@Nullable Object value) {
+        public static Object unwrap(Object value) {
             return value instanceof OfRightInput(var failure) ? failure : value;
         }
     }

@@ -21,6 +21,15 @@ public interface OperatorContext {
     /** Returns whether the watermark has yet to reach the current call, because the input is idle or has ended. */
     boolean isAheadOfWatermark();
 
+    /**
+     * Returns whether the guard against timestamps in the future would accept {@code time} at the watermark. Only the end of
+     * the input releases a record that it would not.
+     */
+    boolean isPlausible(long time);
+
+    /** Counts the current record as one that came after a later record of its key, although that has left no mark. */
+    void reportOvertaken();
+
     /** Returns whether the current call is caused by the end of the input. */
     boolean isCausedByEnd();
 

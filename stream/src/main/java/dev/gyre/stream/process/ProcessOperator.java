@@ -500,12 +500,15 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     }
 
     private boolean callBatch(List<Object> lefts, List<Object> rights) {
+        sort(LEFT);
+        sort(RIGHT);
         try {
-            return (!lefts.isEmpty() || !rights.isEmpty()) && callRecords(sorted(LEFT), sorted(RIGHT));
+            return (!lefts.isEmpty() || !rights.isEmpty()) && callRecords(lefts, rights);
         } catch (RuntimeException e) {
-            throw lefts.size() + rights.size() == 1
-                    ? failure(lefts.isEmpty() ? RIGHT : LEFT, (lefts.isEmpty() ? rights : lefts).getFirst(), e)
-                    : e;
+            int side = lefts.isEmpty() ? RIGHT : LEFT;
+            var records = new ArrayList<>(rights);
+            records.addAll(lefts);
+            throw failure(side, records.size() == 1 ? records.getFirst() : records, e);
         } finally {
             lefts.clear();
             rights.clear();
@@ -526,12 +529,17 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     }
 
     @SuppressWarnings("unchecked") // the typed streams guarantee that the records fit
-    private List<Object> sorted(int side) {
+    private void sort(int side) {
         var records = batch.get(side);
-        if (records.size() > 1) {
-            definition.inputs().get(side).tieBreak().ifPresent(order -> records.sort((Comparator<Object>) order));
+        Optional<Comparator<?>> tieBreak = records.size() > 1 ? definition.inputs().get(side).tieBreak() : Optional.empty();
+        if (tieBreak.isPresent()) {
+            try {
+                records.sort((Comparator<Object>) tieBreak.get());
+            } catch (RuntimeException e) {
+                var failure = new IllegalStateException("the comparator of byTime(…) has thrown " + e, e);
+                throw RecordFailure.of(this, records, failure, false);
+            }
         }
-        return records;
     }
 
     private void fire(ProcessGroup group, OrderedStore.Timer timer, long reached) {
@@ -691,6 +699,17 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     }
 
     @Override
+    public final boolean isPlausible(long time) {
+        return time <= plausibleThrough || time <= cursor.watermark;
+    }
+
+    @Override
+    public final void reportOvertaken() {
+        late++;
+        report(Irregularity.OVERTAKEN, 1);
+    }
+
+    @Override
     public final boolean isCausedByEnd() {
         return cause == Cause.END;
     }
@@ -808,7 +827,10 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         return new StateInspector(definition, (ProcessGroup) group, snapshotWatermark);
     }
 
-    /** The records that wait are checked like rows, unless they are the changes of a table, which has checked them. */
+    /** 
+     * The records that wait are checked like rows, unless they are the changes of a table, which has checked them. Records of
+     * a new type could otherwise be in a snapshot before they meet the state that they do not fit.
+     */
     @Override
     protected final TypeCheck.Rows rows() {
         var states = new TreeSet<String>();

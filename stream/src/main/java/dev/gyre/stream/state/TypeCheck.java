@@ -42,7 +42,7 @@ public final class TypeCheck {
     private static final List<String> CONTAINERS = List.of("List", "Set", "SortedSet", "Queue", "Map", "SortedMap");
 
     /** The property that {@code acceptChange} names to allow rows of several types. */
-    public static final String ROW_TYPE = "row type";
+    public static final String ROW_TYPE = "type";
 
     private final String operator;
     private final Rows rows;
@@ -59,13 +59,13 @@ public final class TypeCheck {
     /** By state, the classes of the key and the value that {@link #checkEntry} has last found to fit. */
     private final Map<String, Fitting> fitting = new HashMap<>();
 
-    /** The stored type of the rows that the last comparison has found to be replaced, if any. */
-    private Optional<String> replacedRow = Optional.empty();
+    /** The named state of rows whose types are being compared. */
+    private String rowState = "";
 
     private record Fitting(Class<?> key, Class<?> value) {}
 
     /**
-     * The named states of an operator that hold rows of a table.
+     * The named states of a built-in operator that hold rows of a table, accumulators or waiting records.
      *
      * @param mayMix tests whether the application allows other types beside a stored one
      */
@@ -215,11 +215,13 @@ public final class TypeCheck {
             for (var part : each.parts().entrySet()) {
                 var at = part.getKey();
                 boolean isRow = name.equals(TypeTree.STATES) && rows.states.contains(at);
+                rowState = isRow ? at : rowState;
+                boolean isWrapped = rule == Rule.ROW && name.startsWith("gyre."); // as an accumulator in its window
                 isFound |= findReplacing(
                         part.getValue(),
                         stored.at(name, at),
                         confirmed.at(name, at),
-                        isRow ? Rule.ROW : rule.inside(at),
+                        isRow || isWrapped ? Rule.ROW : rule.inside(at),
                         current.add(name, at));
             }
         }
@@ -236,19 +238,24 @@ public final class TypeCheck {
             return !confirmed.names().contains(numbers.getFirst());
         }
         if (rule == Rule.ROW) {
-            return replacesRow(name, stored);
+            checkRow(name, stored);
+            return false;
         }
         boolean isConfirmed = !Collections.disjoint(confirmed.names(), stored.names());
         return rule == Rule.ALL && !isConfirmed && !isMixed(stored);
     }
 
-    private boolean replacesRow(String name, TypeTree stored) {
+    private void checkRow(String name, TypeTree stored) {
         var former = stored.names().first();
-        if (isMixed(stored) || rows.mayMix.test(former) || (CONTAINERS.contains(name) && CONTAINERS.contains(former))) {
-            return false;
+        if (stored.names().size() > 1 || rows.mayMix.test(former) || (CONTAINERS.contains(name) && CONTAINERS.contains(former))) {
+            return;
         }
-        replacedRow = Optional.of(former);
-        return true;
+        var where = rowState.startsWith("(") ? "its input" : "its state \"" + rowState + "\"";
+        throw new PermanentFailure(
+                operator,
+                "has a value of type " + name + " in " + where + ", but the snapshot that the job resumes from has " + former
+                        + " there: " + StateTypeSignature.advice(operator) + ". If its functions can handle both types, call"
+                        + " flow.acceptChange(\"" + operator + "\", \"" + ROW_TYPE + "\", \"" + former + "\")");
     }
 
     /** Returns whether a position holds a built-in type among others, and so is declared as something like {@code Object}. */
@@ -275,10 +282,6 @@ public final class TypeCheck {
         return new PermanentFailure(
                 operator,
                 current + ", but the snapshot that the job resumes from has " + stored + ": "
-                        + StateTypeSignature.advice(operator)
-                        + replacedRow
-                                .map(type -> ". If the rows are meant to have several types, call flow.acceptChange(\""
-                                        + operator + "\", \"" + ROW_TYPE + "\", \"" + type + "\")")
-                                .orElse(""));
+                        + StateTypeSignature.advice(operator));
     }
 }

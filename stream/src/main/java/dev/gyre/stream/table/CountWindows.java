@@ -7,6 +7,7 @@ import dev.gyre.stream.api.ProcessFunction;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.process.BuiltInFunction;
 import java.util.List;
 
 /**
@@ -14,7 +15,7 @@ import java.util.List;
  * each open window, under the number of the record that completes it, and never merges or stores records.
  */
 public record CountWindows<K, T, A, R>(int size, int slide, Aggregate<? super T, A, ? extends R> aggregate)
-        implements ProcessFunction<K, T, R> {
+        implements ProcessFunction<K, T, R>, BuiltInFunction {
     /** The number of records since the key last had no open window. */
     private static final StateSpec<State<Long>> COUNT = StateSpec.value("count");
 
@@ -34,6 +35,11 @@ public record CountWindows<K, T, A, R>(int size, int slide, Aggregate<? super T,
             throw new IllegalArgumentException(windows + ": a record would be in more than "
                     + Windows.Aligned.MAX_OVERLAP + " windows; use a larger slide");
         }
+    }
+
+    @Override
+    public List<StateSpec<?>> rowStates() {
+        return List.of(WINDOWS);
     }
 
     @Override

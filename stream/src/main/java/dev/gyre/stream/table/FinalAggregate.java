@@ -5,12 +5,18 @@ import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.ProcessFunction;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.StateSpec;
+import dev.gyre.stream.process.BuiltInFunction;
 import java.util.List;
 
 /** Aggregates all records of each key, and emits the result only at the end of the input. */
 public record FinalAggregate<K, T, A, R>(Aggregate<? super T, A, ? extends R> aggregate, ValueCopier copier)
-        implements ProcessFunction<K, T, R> {
+        implements ProcessFunction<K, T, R>, BuiltInFunction {
     private static final StateSpec<State<Object>> ACCUMULATOR = StateSpec.value("accumulator");
+
+    @Override
+    public List<StateSpec<?>> rowStates() {
+        return List.of(ACCUMULATOR);
+    }
 
     @Override
     public List<StateSpec<?>> states() {

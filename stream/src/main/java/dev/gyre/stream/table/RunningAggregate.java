@@ -21,6 +21,11 @@ public record RunningAggregate<K, T, A, R>(Aggregate<? super T, A, ? extends R> 
     }
 
     @Override
+    public List<StateSpec<?>> rowStates() {
+        return List.of(Rows.ROW, ACCUMULATOR);
+    }
+
+    @Override
     @SuppressWarnings("unchecked") // the states hold this aggregate's accumulator
     public void onRecords(List<T> records, ProcessContext<K, Change<R>> context) {
         var state = (State<A>) context.state(ACCUMULATOR);

@@ -10,6 +10,7 @@ import dev.gyre.stream.api.Retention;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.api.Trigger;
 import dev.gyre.stream.api.WindowUpdate;
+import dev.gyre.stream.process.BuiltInFunction;
 import dev.gyre.stream.process.OperatorContext;
 import dev.gyre.stream.process.StateInspector;
 import java.util.List;
@@ -35,7 +36,7 @@ public record TriggeredWindows<K, T, A, R>(
         Trigger<? super T> trigger,
         Optional<Retention> retention,
         ValueCopier copier)
-        implements ProcessFunction<K, T, Change<WindowUpdate<R>>> {
+        implements ProcessFunction<K, T, Change<WindowUpdate<R>>>, BuiltInFunction {
     /** The open windows by their starts. */
     private static final StateSpec<MapState<Long, Object>> WINDOWS = StateSpec.map("windows");
 
@@ -67,6 +68,24 @@ public record TriggeredWindows<K, T, A, R>(
         ((Map<?, ?>) group.contents(key, WINDOWS.name()).orElse(Map.of()))
                 .forEach((start, open) -> ((OpenWindow<?, ?>) open).emitted().ifPresent(row -> rows.put(start, row)));
         return rows;
+    }
+
+    @Override
+    public boolean visitsRestoredKeys() {
+        return retention.isPresent();
+    }
+
+    /** Applies a retention that has become shorter. */
+    @Override
+    public void onRestored(ProcessContext<?, ?> context) {
+        if (!context.state(CLOSED).isEmpty()) {
+            context.setTimer(firstExpiry(context));
+        }
+    }
+
+    @Override
+    public List<StateSpec<?>> rowStates() {
+        return List.of(WINDOWS);
     }
 
     @Override
@@ -197,7 +216,7 @@ public record TriggeredWindows<K, T, A, R>(
     }
 
     /** Returns when the row of the earliest closed window expires, or {@link Long#MAX_VALUE} if none does. */
-    private long firstExpiry(ProcessContext<K, ?> context) {
+    private long firstExpiry(ProcessContext<?, ?> context) {
         return retention
                 .flatMap(kept -> context.state(CLOSED)
                         .first()

@@ -51,7 +51,11 @@ public record Upserts<K, T, V>(Function<? super T, Optional<V>> toRow, boolean f
         var version = context.state(VERSION);
         var previous = version.get();
         if (previous.isPresent() && time < previous.get()) {
-            return;
+            var operator = OperatorContext.of(context);
+            if (operator.isPlausible(previous.get()) || !operator.isPlausible(time)) {
+                return;
+            }
+            operator.reportOvertaken(); // by a record from the future, which must not freeze the row
         }
         if (forgetsDeletions && previous.isPresent() && Rows.current(context).isEmpty()) {
             context.cancelTimer(forgottenAt(previous.get()));

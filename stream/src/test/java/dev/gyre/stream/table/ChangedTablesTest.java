@@ -6,15 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.KeyedStream;
 import dev.gyre.stream.Table;
+import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.CoProcessFunction;
 import dev.gyre.stream.api.FailedRecord;
+import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.StateSpec;
+import dev.gyre.stream.api.Trigger;
+import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.seeded.SeededJob;
 import dev.gyre.stream.seeded.SeededRun;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bad records, and changes of the program that tables and broadcasts must not accept in silence. */
 class ChangedTablesTest {
@@ -39,7 +45,7 @@ class ChangedTablesTest {
     private static SeededJob rows(Function<Long, Object> toRow, boolean mixesTypes) {
         return new SeededJob(flow -> {
             if (mixesTypes) {
-                flow.acceptChange("rows", "row type", "Long");
+                flow.acceptChange("rows", "type", "Long");
             }
             Reading.collect(Reading.source(flow, "in")
                     .asTable("rows", value -> Optional.of(toRow.apply(value)))
@@ -53,7 +59,7 @@ class ChangedTablesTest {
         assertThat(PermanentFailure.in(failureOf(run, rows(value -> "text", false), "b=2@20"))
                         .orElseThrow())
                 .hasMessageContainingAll(
-                        "String row", "Long row", "flow.acceptChange(\"rows\", \"row type\", \"Long\")");
+                        "type String in its state \"row\"", "flow.acceptChange(\"rows\", \"type\", \"Long\")");
         assertThat(Reading.output(run.resumeAs(rows(value -> "text", true)).finish()))
                 .containsExactly("a +1@10", "b +text@20");
     }
@@ -64,6 +70,54 @@ class ChangedTablesTest {
         assertThat(PermanentFailure.in(failureOf(run, rows(value -> List.of("text"), false), "b=2@20")))
                 .isPresent();
         assertThat(Reading.output(run.resumeAs(rows(Set::of, false)).finish())).endsWith("b +[2]@20");
+    }
+
+    private static <T> SeededJob last(Function<Long, T> convert, String operator) {
+        return new SeededJob(flow -> {
+            var input = Reading.source(flow, "in").map(convert);
+            Aggregate<T, T, String> last = Aggregate.of(() -> convert.apply(0L), (old, now) -> now, (old, now) -> now, String::valueOf);
+            Reading.collect(switch (operator) {
+                case "countWindow" -> input.countWindow("it", 9, 9, last);
+                case "finalAggregate" -> input.finalAggregate("it", last);
+                default ->
+                    input.window(Windows.tumbling(Duration.ofDays(1))).aggregate("it", last, Trigger.everyRecords(1)).changes();
+            });
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"countWindow", "finalAggregate", "trigger"})
+    void accumulatorOfAnotherTypeIsRefused(String operator) {
+        var run = run(last(value -> value, operator), "a=1@10");
+        assertThat(PermanentFailure.in(failureOf(run, last(String::valueOf, operator), "b=2@20")).orElseThrow())
+                .hasMessageStartingWith("\"it\" has a value of type String");
+        run.resumeAs(last(value -> value, operator)).finish();
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // null is the mistake
+    void nullUpdateOfABroadcastIsRefused() {
+        var job = new SeededJob(flow -> Reading.collect(Reading.source(flow, "in")
+                .process(
+                        "it",
+                        SeededJob.<Long>source(flow, "rules").<Long>map(rule -> null).broadcast("map", rule -> "key"),
+                        (Long value, Map<String, Long> rules, ProcessContext<String, Long> out) -> {})));
+        var run = job.newRun(new Random(1)).partition("rules", 0, List.of(1L));
+        assertThat(failureOf(run, job, "a=1@10")).hasMessageContaining("an update must not be null");
+    }
+
+    @Test
+    void failureAmongTiesNamesThemAndSaysWhetherItCanBeSkipped() {
+        Function<Comparator<Long>, OperatorFailure> failure = tieBreak -> {
+            var job = new SeededJob(flow -> Reading.collect(
+                    Reading.source(flow, "in").byTime(tieBreak).process("sum", Reading.source(flow, "other").byTime(), new Sum())));
+            var run = job.newRun(new Random(1)).partition("other", 0, List.of());
+            return OperatorFailure.in(failureOf(run, job, "a=1@10 a=-2@10")).orElseThrow();
+        };
+        assertThat(failure.apply(Comparator.naturalOrder())).hasMessageContaining("[-2, 1]").matches(OperatorFailure::isSkippable);
+        assertThat(failure.apply((a, b) -> Math.toIntExact(Long.MAX_VALUE)))
+                .hasMessageContaining("the comparator of byTime")
+                .matches(thrown -> !thrown.isSkippable());
     }
 
     private static SeededJob derived(long limit, Function<Table<String, Long>, Table<?, ?>> operator) {
@@ -102,7 +156,7 @@ class ChangedTablesTest {
         assertThat(run.refusalsOf(filtered))
                 .singleElement()
                 .asString()
-                .contains("flow.acceptChange(\"it\", \"steps after its table\", \"filter\")");
+                .contains("build the table \"rows\"", "flow.acceptChange(\"it\", \"input steps\", \"filter\")");
     }
 
     @Test

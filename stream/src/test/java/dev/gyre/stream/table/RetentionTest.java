@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -91,6 +92,28 @@ class RetentionTest {
                 .partition("in", 0, Reading.of("z=1@200"))
                 .finish();
         assertThat(outputOfA(run)).containsExactly("a +1@10", "a -1@20");
+    }
+
+    @Test
+    void shorterRetentionAppliesToClosedWindows() {
+        Function<Duration, SeededJob> windows = timeToLive -> new SeededJob(flow -> Reading.collect(Reading.source(flow, "in")
+                .window(Windows.tumbling(Duration.ofSeconds(10)))
+                .withRetention(Retention.of(timeToLive))
+                .aggregate("windows", Aggregate.count(), Trigger.everyRecords(9))
+                .groupBy("all", row -> row.start() == 0 ? "a" : "later")
+                .count("count")
+                .changes()));
+        var run = run(windows.apply(Duration.ofDays(1)), "a=1@5 z=1@20");
+        run.resumeAs(windows.apply(Duration.ofSeconds(20))).partition("in", 0, Reading.of("z=1@200")).finish();
+        assertThat(outputOfA(run)).containsExactly("a +1@9", "a -1@29");
+    }
+
+    @Test
+    void keyWithARecordFromTheFutureExpiresAgainInTheNextRun() {
+        var job = counts(Optional.of(TEN_SECONDS));
+        var run = run(job, "z=1@10 a=1@" + Duration.ofDays(100 * 366).toSeconds());
+        run.resumeAs(job).partition("in", 0, Reading.of("a=1@20 z=1@200")).finish();
+        assertThat(outputOfA(run)).endsWith("a 1 -> 2@20", "a -2@30");
     }
 
     @Test
