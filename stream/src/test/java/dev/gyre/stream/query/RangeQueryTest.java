@@ -127,7 +127,7 @@ class RangeQueryTest {
     @Test
     void pagesCoverAllKeysOfAllKeyGroups() {
         var all = new ArrayList<Long>();
-        for (var page = keys("rows", KeyRange.all().limit(150)); !page.isEmpty(); ) {
+        for (var page = keys("rows", KeyRange.all().limit(150)); !page.isEmpty() && all.size() <= KEYS; ) {
             assertThat(page).hasSizeLessThanOrEqualTo(150);
             all.addAll(page);
             page = keys("rows", KeyRange.all().after(page.getLast()).limit(150));
