@@ -547,7 +547,10 @@ public final class Stream<T> {
      * @param key returns the key of a record in the map, of a type that {@link #keyBy} allows
      */
     public <B> Broadcast<B, T> broadcast(String name, Function<? super T, ? extends B> key) {
-        return new Broadcast<>(new Broadcasts(name, this.<B>keyBy(name, update -> key.apply(Objects.requireNonNull(update, "an update must not be null"))).processInput(1)));
+        return new Broadcast<>(new Broadcasts(
+                name,
+                this.<B>keyBy(name, update -> key.apply(Objects.requireNonNull(update, "an update must not be null")))
+                        .processInput(1)));
     }
 
     /**

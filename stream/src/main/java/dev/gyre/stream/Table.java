@@ -259,13 +259,14 @@ public final class Table<K, V> {
         changes.graph().registerType(ForeignKeyJoin.Match.class);
         changes.graph().registerType(ForeignKeyJoin.NullForeignKey.class);
         boolean keepsUnmatched = type.equals("left");
-        TableInput<F, GroupChange<F, V>> referring = regroup("foreign key of " + name, "foreign key", (key, change, out) -> {
-            Function<V, @Nullable Object> referred = row -> {
-                Object found = foreignKey.apply(row);
-                return found == null && keepsUnmatched ? new ForeignKeyJoin.NullForeignKey(key) : found;
-            };
-            GroupChange.split(key, change, referred, out);
-        });
+        TableInput<F, GroupChange<F, V>> referring =
+                regroup("foreign key of " + name, "foreign key", (key, change, out) -> {
+                    Function<V, @Nullable Object> referred = row -> {
+                        Object found = foreignKey.apply(row);
+                        return found == null && keepsUnmatched ? new ForeignKeyJoin.NullForeignKey(key) : found;
+                    };
+                    GroupChange.split(key, change, referred, out);
+                });
         var declaration = Declaration.of("foreign-key join").fixed("join type", type, OTHER_ROWS);
         KeyedStream<F, ?> matches = referring.process(
                 name + " by foreign key", declaration, other.input(), new ForeignKeyJoin<F, V, U, R>(function));
@@ -290,7 +291,8 @@ public final class Table<K, V> {
      */
     public <G> Grouped<G, V> groupBy(String name, Function<? super V, ? extends @Nullable G> group) {
         return new Grouped<>(
-                changes.graph(), regroup("groupBy " + name, name, (key, change, out) -> GroupChange.split(key, change, group, out)));
+                changes.graph(),
+                regroup("groupBy " + name, name, (key, change, out) -> GroupChange.split(key, change, group, out)));
     }
 
     /** Partitions the {@link GroupChange}s that {@code split} emits by their groups. */

@@ -118,17 +118,26 @@ class TableJobsTest {
 
     @Test
     void statusOfACompletedJobHasTheNoticesOfAllWorkers() throws InterruptedException {
-        var job = Job.named("job", flow -> flow.source("numbers", Sources.range(0, 100))
-                .keyBy("number", number -> number)
-                .onError()
-                .asTable("rows", number -> Optional.of(Math.floorDiv(number, 0L)))
-                .changes()
-                .values()
-                .discard());
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(3))) {
-            running.await();
-            assertThat(((Answer.Standing) running.status().join()).notices())
-                    .anyMatch(notice -> notice.startsWith("100 records of \"rows\" failed and were skipped"));
+        var job = Job.named(
+                "job",
+                flow -> flow.source("numbers", Sources.range(0, 100))
+                        .assignTimestamps(number -> 1)
+                        .inOrder()
+                        .keyBy("number", number -> number)
+                        .onError()
+                        .aggregate(
+                                "rows",
+                                Aggregate.<Long, Long, Long>of(
+                                        () -> 0L, (sum, number) -> Math.floorDiv(number, sum), Long::sum, sum -> sum))
+                        .changes()
+                        .values()
+                        .discard());
+        for (int run = 0; run < 10; run++) { // a periodic update may hide the fault in one run
+            try (var running = LocalJob.start(job, LocalJob.Settings.workers(3))) {
+                running.await();
+                assertThat(((Answer.Standing) running.status().join()).notices())
+                        .anyMatch(notice -> notice.startsWith("100 records of \"rows\" failed and were skipped"));
+            }
         }
     }
 

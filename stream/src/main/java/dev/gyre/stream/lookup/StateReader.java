@@ -70,8 +70,9 @@ record StateReader(KeyedStateOperator<?> operator, Types types) {
         var key = keyOrRange(givenKey);
         var spec = operator instanceof ProcessOperator process ? select(process, state, key) : single(state);
         if (entry.isPresent() && spec.kind() != StateSpec.Kind.MAP) {
-            throw Errors.malformed(
-                    "the query names " + (keyOrRange(entry.get()) instanceof KeyRange ? "a key and a range of its entries" : "an entry") + ", but that state of " + Errors.quoted(name()) + " is not a map");
+            throw Errors.malformed("the query names "
+                    + (keyOrRange(entry.get()) instanceof KeyRange ? "a key and a range of its entries" : "an entry")
+                    + ", but that state of " + Errors.quoted(name()) + " is not a map");
         }
         if (key instanceof KeyRange && spec.kind() != StateSpec.Kind.VALUE) {
             throw Errors.malformed("the query names a range of keys, but that state of " + Errors.quoted(name())
@@ -121,7 +122,10 @@ record StateReader(KeyedStateOperator<?> operator, Types types) {
         var owner = Errors.quoted(name());
         var keys = KeyTypes.of(signature);
         var key = given.state.equals(WINDOW_ROW)
-                ? parse(given.key, keys.withWindowStarts(), "the rows of " + owner + ", each under a SubKey with the start of its window")
+                ? parse(
+                        given.key,
+                        keys.withWindowStarts(),
+                        "the rows of " + owner + ", each under a SubKey with the start of its window")
                 : parse(given.key, keys, owner);
         var mapKeys = given.state.equals(WINDOW_ROWS)
                 ? KeyTypes.ofWindowStarts()

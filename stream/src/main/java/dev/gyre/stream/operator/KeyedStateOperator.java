@@ -187,6 +187,12 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         }
     }
 
+    /** Checks a value like {@link #checkEntry}, and has later snapshots list its types even if they do not contain it. */
+    protected final void declareEntry(String state, Object value) {
+        checkEntry(state, null, value);
+        stateTypes.observeEntry(state, null, value);
+    }
+
     /** Returns the part of a group in which a record looks up its key. */
     protected GroupState keyedPart(G group) {
         return group;

@@ -30,10 +30,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -74,6 +76,14 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     private final boolean firesTimersAtEnd;
     private final @Nullable BuiltInFunction builtIn;
     private final AheadMarks marks;
+
+    /**
+     * Whether the types of the left input are checked like rows. Records of a new type could otherwise be in a snapshot before
+     * they meet the state that they do not fit. The changes of a table have been checked by that table.
+     */
+    private final boolean checksInput;
+
+    private final Set<Class<?>> inputClasses = new HashSet<>();
 
     /** Whether keys get marks. They are of use only to a function that can tell late records from others. */
     private final boolean setsMarks;
@@ -147,6 +157,9 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         this.isOrdered = definition.isOrdered();
         this.firesTimersAtEnd = function.firesTimersAtEnd();
         this.builtIn = function instanceof BuiltInFunction own ? own : null;
+        this.checksInput = builtIn != null
+                && !builtIn.rowStates().isEmpty()
+                && definition.inputs().getFirst().failures() != Failures.NEVER_SKIP;
         this.marks = definition.marks();
         this.setsMarks = isOrdered && !definition.treatsLate(Late.DROP);
         this.plausibleThrough =
@@ -204,6 +217,9 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         var group = writableState(key, hash);
         long reached = reached(group);
         if (isOrdered && time > reached) {
+            if (checksInput && side == LEFT && inputClasses.add(record.getClass())) {
+                declareEntry(ProcessDefinition.BUFFER, record);
+            }
             group.store.select(key, hash);
             group.buffer(definition.bufferColumn(), side, record, time);
             return false;
@@ -531,7 +547,8 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     @SuppressWarnings("unchecked") // the typed streams guarantee that the records fit
     private void sort(int side) {
         var records = batch.get(side);
-        Optional<Comparator<?>> tieBreak = records.size() > 1 ? definition.inputs().get(side).tieBreak() : Optional.empty();
+        Optional<Comparator<?>> tieBreak =
+                records.size() > 1 ? definition.inputs().get(side).tieBreak() : Optional.empty();
         if (tieBreak.isPresent()) {
             try {
                 records.sort((Comparator<Object>) tieBreak.get());
@@ -827,17 +844,13 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
         return new StateInspector(definition, (ProcessGroup) group, snapshotWatermark);
     }
 
-    /** 
-     * The records that wait are checked like rows, unless they are the changes of a table, which has checked them. Records of
-     * a new type could otherwise be in a snapshot before they meet the state that they do not fit.
-     */
     @Override
     protected final TypeCheck.Rows rows() {
         var states = new TreeSet<String>();
         if (builtIn != null) {
             builtIn.rowStates().forEach(spec -> states.add(spec.name()));
         }
-        if (!states.isEmpty() && failures(LEFT) != Failures.NEVER_SKIP) {
+        if (checksInput) {
             states.add(ProcessDefinition.BUFFER);
         }
         return new TypeCheck.Rows(states, definition.surroundings().mayMixTypes());

@@ -3,9 +3,8 @@ package dev.gyre.stream.state;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.Types;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -56,13 +55,13 @@ public final class TypeCheck {
 
     private int checkedVersion;
 
-    /** By state, the classes of the key and the value that {@link #checkEntry} has last found to fit. */
-    private final Map<String, Fitting> fitting = new HashMap<>();
+    /** The classes of the entries that {@link #checkEntry} has found to fit. */
+    private final Set<Fitting> fitting = new HashSet<>();
 
     /** The named state of rows whose types are being compared. */
     private String rowState = "";
 
-    private record Fitting(Class<?> key, Class<?> value) {}
+    private record Fitting(String state, Class<?> key, Class<?> value) {}
 
     /**
      * The named states of a built-in operator that hold rows of a table, accumulators or waiting records.
@@ -168,19 +167,18 @@ public final class TypeCheck {
     }
 
     /**
-     * Checks an entry of a named state before it is stored or looked up. This is cheap if its classes are those of the
-     * previous entry.
+     * Checks an entry of a named state before it is stored or looked up. This is cheap if its classes are those of an earlier entry.
      *
      * @throws PermanentFailure if one of its types replaces a restored one
      */
     public void checkEntry(String state, @Nullable Object key, @Nullable Object value) {
-        var classes =
-                new Fitting(key == null ? Void.class : key.getClass(), value == null ? Void.class : value.getClass());
-        if (!classes.equals(fitting.get(state))) {
+        var classes = new Fitting(
+                state, key == null ? Void.class : key.getClass(), value == null ? Void.class : value.getClass());
+        if (!fitting.contains(classes)) {
             var observed = new ObservedTypes();
             observed.observeEntry(state, key, value);
             checkStates(observed);
-            fitting.put(state, classes);
+            fitting.add(classes);
         }
     }
 
@@ -247,14 +245,18 @@ public final class TypeCheck {
 
     private void checkRow(String name, TypeTree stored) {
         var former = stored.names().first();
-        if (stored.names().size() > 1 || rows.mayMix.test(former) || (CONTAINERS.contains(name) && CONTAINERS.contains(former))) {
+        if (stored.names().size() > 1
+                || rows.mayMix.test(former)
+                || (CONTAINERS.contains(name) && CONTAINERS.contains(former))) {
             return;
         }
         var where = rowState.startsWith("(") ? "its input" : "its state \"" + rowState + "\"";
         throw new PermanentFailure(
                 operator,
-                "has a value of type " + name + " in " + where + ", but the snapshot that the job resumes from has " + former
-                        + " there: " + StateTypeSignature.advice(operator) + ". If its functions can handle both types, call"
+                "has a value of type " + name + " in " + where + ", but the snapshot that the job resumes from has "
+                        + former
+                        + " there: " + StateTypeSignature.advice(operator)
+                        + ". If its functions can handle both types, call"
                         + " flow.acceptChange(\"" + operator + "\", \"" + ROW_TYPE + "\", \"" + former + "\")");
     }
 

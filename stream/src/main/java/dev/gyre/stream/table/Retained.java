@@ -81,7 +81,8 @@ public record Retained<K, T, O>(ProcessFunction<K, T, O> function, Retention ret
             return;
         }
         function.onRecords(records, context);
-        last = last.filter(previous -> previous <= time || operator.isPlausible(previous)); // or the key would never expire
+        last = last.filter(
+                previous -> previous <= time || operator.isPlausible(previous)); // or the key would never expire
         if (last.isEmpty()) {
             checkBy(expiryAfter(time), context);
         }

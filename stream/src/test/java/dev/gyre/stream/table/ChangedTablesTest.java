@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.KeyedStream;
+import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.Table;
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.CoProcessFunction;
@@ -16,8 +17,10 @@ import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.api.Trigger;
 import dev.gyre.stream.api.Windows;
+import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.seeded.SeededJob;
 import dev.gyre.stream.seeded.SeededRun;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -25,9 +28,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -75,13 +80,17 @@ class ChangedTablesTest {
     private static <T> SeededJob last(Function<Long, T> convert, String operator) {
         return new SeededJob(flow -> {
             var input = Reading.source(flow, "in").map(convert);
-            Aggregate<T, T, String> last = Aggregate.of(() -> convert.apply(0L), (old, now) -> now, (old, now) -> now, String::valueOf);
-            Reading.collect(switch (operator) {
-                case "countWindow" -> input.countWindow("it", 9, 9, last);
-                case "finalAggregate" -> input.finalAggregate("it", last);
-                default ->
-                    input.window(Windows.tumbling(Duration.ofDays(1))).aggregate("it", last, Trigger.everyRecords(1)).changes();
-            });
+            Aggregate<T, T, String> last =
+                    Aggregate.of(() -> convert.apply(0L), (old, now) -> now, (old, now) -> now, String::valueOf);
+            Reading.collect(
+                    switch (operator) {
+                        case "countWindow" -> input.countWindow("it", 9, 9, last);
+                        case "finalAggregate" -> input.finalAggregate("it", last);
+                        default ->
+                            input.window(Windows.tumbling(Duration.ofDays(1)))
+                                    .aggregate("it", last, Trigger.everyRecords(1))
+                                    .changes();
+                    });
         });
     }
 
@@ -89,9 +98,35 @@ class ChangedTablesTest {
     @ValueSource(strings = {"countWindow", "finalAggregate", "trigger"})
     void accumulatorOfAnotherTypeIsRefused(String operator) {
         var run = run(last(value -> value, operator), "a=1@10");
-        assertThat(PermanentFailure.in(failureOf(run, last(String::valueOf, operator), "b=2@20")).orElseThrow())
+        assertThat(PermanentFailure.in(failureOf(run, last(String::valueOf, operator), "b=2@20"))
+                        .orElseThrow())
                 .hasMessageStartingWith("\"it\" has a value of type String");
         run.resumeAs(last(value -> value, operator)).finish();
+    }
+
+    @Test
+    void inputOfAnotherTypeIsRefusedWhenItEntersAlthoughNoSnapshotHasHadAWaitingRecord(@TempDir Path folder)
+            throws InterruptedException {
+        BiFunction<Integer, Function<Long, Object>, Job> job = (count, convert) -> Job.named(
+                "counts",
+                flow -> flow.source("numbers", Sources.range(0, count))
+                        .assignTimestamps(number -> number)
+                        .inOrder()
+                        .keyBy("all", number -> "all")
+                        .map(convert)
+                        .finalAggregate("it", Aggregate.count())
+                        .values()
+                        .discard());
+        var settings = LocalJob.Settings.workers(1).durableIn(folder);
+        try (var running = LocalJob.start(job.apply(1, number -> number), settings)) {
+            running.await();
+        }
+        assertThatThrownBy(() -> {
+                    try (var running = LocalJob.start(job.apply(2, String::valueOf), settings)) {
+                        running.await();
+                    }
+                })
+                .hasMessageContaining("\"it\" has a value of type String in its input");
     }
 
     @Test
@@ -100,7 +135,9 @@ class ChangedTablesTest {
         var job = new SeededJob(flow -> Reading.collect(Reading.source(flow, "in")
                 .process(
                         "it",
-                        SeededJob.<Long>source(flow, "rules").<Long>map(rule -> null).broadcast("map", rule -> "key"),
+                        SeededJob.<Long>source(flow, "rules")
+                                .<Long>map(rule -> null)
+                                .broadcast("map", rule -> "key"),
                         (Long value, Map<String, Long> rules, ProcessContext<String, Long> out) -> {})));
         var run = job.newRun(new Random(1)).partition("rules", 0, List.of(1L));
         assertThat(failureOf(run, job, "a=1@10")).hasMessageContaining("an update must not be null");
@@ -109,12 +146,15 @@ class ChangedTablesTest {
     @Test
     void failureAmongTiesNamesThemAndSaysWhetherItCanBeSkipped() {
         Function<Comparator<Long>, OperatorFailure> failure = tieBreak -> {
-            var job = new SeededJob(flow -> Reading.collect(
-                    Reading.source(flow, "in").byTime(tieBreak).process("sum", Reading.source(flow, "other").byTime(), new Sum())));
+            var job = new SeededJob(flow -> Reading.collect(Reading.source(flow, "in")
+                    .byTime(tieBreak)
+                    .process("sum", Reading.source(flow, "other").byTime(), new Sum())));
             var run = job.newRun(new Random(1)).partition("other", 0, List.of());
             return OperatorFailure.in(failureOf(run, job, "a=1@10 a=-2@10")).orElseThrow();
         };
-        assertThat(failure.apply(Comparator.naturalOrder())).hasMessageContaining("[-2, 1]").matches(OperatorFailure::isSkippable);
+        assertThat(failure.apply(Comparator.naturalOrder()))
+                .hasMessageContaining("[-2, 1]")
+                .matches(OperatorFailure::isSkippable);
         assertThat(failure.apply((a, b) -> Math.toIntExact(Long.MAX_VALUE)))
                 .hasMessageContaining("the comparator of byTime")
                 .matches(thrown -> !thrown.isSkippable());

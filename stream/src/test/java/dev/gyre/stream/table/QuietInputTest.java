@@ -100,7 +100,9 @@ class QuietInputTest {
                 .partition("prices", 0, Reading.of("tea=1@10 tea=666@" + FAR_FUTURE))
                 .partition("orders", 0, List.of())
                 .finish();
-        run.resumeAs(JOINED).partition("prices", 0, Reading.of("tea=2@100")).partition("orders", 0, Reading.of("tea=0@50 tea=0@110"));
+        run.resumeAs(JOINED)
+                .partition("prices", 0, Reading.of("tea=2@100"))
+                .partition("orders", 0, Reading.of("tea=0@50 tea=0@110"));
         assertThat(Reading.output(run.finish())).containsExactly("tea 1@50", "tea 2@110");
         assertThat(Reading.notices(run)).anyMatch(text -> text.startsWith("price arrived after later records"));
     }

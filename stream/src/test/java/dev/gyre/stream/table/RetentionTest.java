@@ -96,15 +96,18 @@ class RetentionTest {
 
     @Test
     void shorterRetentionAppliesToClosedWindows() {
-        Function<Duration, SeededJob> windows = timeToLive -> new SeededJob(flow -> Reading.collect(Reading.source(flow, "in")
-                .window(Windows.tumbling(Duration.ofSeconds(10)))
-                .withRetention(Retention.of(timeToLive))
-                .aggregate("windows", Aggregate.count(), Trigger.everyRecords(9))
-                .groupBy("all", row -> row.start() == 0 ? "a" : "later")
-                .count("count")
-                .changes()));
+        Function<Duration, SeededJob> windows =
+                timeToLive -> new SeededJob(flow -> Reading.collect(Reading.source(flow, "in")
+                        .window(Windows.tumbling(Duration.ofSeconds(10)))
+                        .withRetention(Retention.of(timeToLive))
+                        .aggregate("windows", Aggregate.count(), Trigger.everyRecords(9))
+                        .groupBy("all", row -> row.start() == 0 ? "a" : "later")
+                        .count("count")
+                        .changes()));
         var run = run(windows.apply(Duration.ofDays(1)), "a=1@5 z=1@20");
-        run.resumeAs(windows.apply(Duration.ofSeconds(20))).partition("in", 0, Reading.of("z=1@200")).finish();
+        run.resumeAs(windows.apply(Duration.ofSeconds(20)))
+                .partition("in", 0, Reading.of("z=1@200"))
+                .finish();
         assertThat(outputOfA(run)).containsExactly("a +1@9", "a -1@29");
     }
 
