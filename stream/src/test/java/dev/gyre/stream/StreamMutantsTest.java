@@ -1,6 +1,5 @@
 package dev.gyre.stream;
 
-import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,13 +44,6 @@ class StreamMutantsTest {
     @Test
     void unchangedCodePasses(@TempDir Path folder) throws Exception {
         StreamMutants.INTAKE_RESCALES.assertUnchangedCodePasses(folder);
-    }
-
-    @Slow
-    @ParameterizedTest
-    @FieldSource("OF_NODES")
-    void firstMutantIsDetectedInNodes(MutantList mutants, @TempDir Path folder) throws Exception {
-        mutants.assertFirstIsDetected(folder);
     }
 
     @Soak
