@@ -10,8 +10,6 @@ import java.util.stream.Stream;
 
 /** The report of the benchmark, which prints the rows of a workload as soon as all contenders have run it. */
 final class Comparison {
-    private static final double TARGET = 2;
-
     private final PrintStream out;
     private final List<Contender> contenders;
     private final List<Workload> workloads;
@@ -80,6 +78,10 @@ final class Comparison {
             out.printf(" %7.2f", ratios.getLast());
         }
         out.println("   " + remark);
+        results.forEach((contender, result) -> {
+            var phase = result.phases().get(index);
+            out.printf("        %-5s per record: %s%n", contender, phase.span().costPerRecord(phase.records()));
+        });
     }
 
     /** Prints the summary, and returns whether every workload has run with correct results. */
@@ -89,11 +91,12 @@ final class Comparison {
             return false;
         }
         if (!ratios.isEmpty() && !hasWrongResults) {
+            double target = workloads.getFirst().targetRatio();
             out.printf(
                     "gyre / flink = %.2f (geometric mean); target %.0f, reached in %d of %d rows%n",
                     Math.exp(ratios.stream().mapToDouble(Math::log).average().orElseThrow()),
-                    TARGET,
-                    ratios.stream().filter(ratio -> ratio >= TARGET).count(),
+                    target,
+                    ratios.stream().filter(ratio -> ratio >= target).count(),
                     ratios.size());
         }
         return !hasWrongResults;

@@ -7,6 +7,8 @@ import dev.gyre.bench.nexmark.queries.Query;
 import dev.gyre.bench.stateful.engine.Engine;
 import dev.gyre.bench.stateful.engine.LargeState;
 import dev.gyre.bench.stateful.engine.Meter;
+import dev.gyre.bench.stateful.tables.SalesJob;
+import dev.gyre.bench.stateful.tables.ShopEvent;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.StateStorage;
@@ -36,7 +38,17 @@ record GyreEngine(Setup setup) implements Engine {
                         .keyBy("key", key -> key)
                         .stateful("value", GyreEngine::update)
                         .sink("results", TALLY));
-        run(job.stateIn(StateStorage.rocksDb().in(data.resolve("state")).withNativeBytes(setup.nativeBytes())), data);
+        run(inRocksDb(job, data), data);
+    }
+
+    @Override
+    public void runTables(Input<ShopEvent> events, Storage storage, Path data) throws InterruptedException {
+        var job = SalesJob.of(new InputSource<>(events, setup.workers()), TALLY);
+        run(storage == Storage.ROCKSDB ? inRocksDb(job, data) : job, data);
+    }
+
+    private Job inRocksDb(Job job, Path data) {
+        return job.stateIn(StateStorage.rocksDb().in(data.resolve("state")).withNativeBytes(setup.nativeBytes()));
     }
 
     private static void update(Long key, Long record, State<byte[]> state, Output<Long> out) {

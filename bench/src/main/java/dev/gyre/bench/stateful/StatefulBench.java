@@ -5,33 +5,47 @@ import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.nexmark.queries.Query;
 import dev.gyre.bench.stateful.engine.Engine;
+import dev.gyre.bench.stateful.engine.Engine.Storage;
 import dev.gyre.bench.stateful.engine.LargeState;
+import dev.gyre.bench.stateful.engine.Meter;
+import dev.gyre.bench.stateful.tables.PlainLoop;
+import dev.gyre.bench.stateful.tables.Shop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /** The {@code bench/run stateful} benchmark. Each contender has a JVM, and they run the same jobs in turn. */
 @Command(
         name = "bench/run stateful",
-        description = "Compares Gyre with Flink on the queries of Nexmark with state on the heap, and on a job whose"
-                + " state is in RocksDB and much larger than the heap.")
+        description =
+                "Compares Gyre with Flink on the queries of Nexmark with state on the heap, on a job on tables with"
+                        + " state on the heap and in RocksDB, and on a job whose state is much larger than the heap.")
 public final class StatefulBench extends AbstractBenchCommand {
     private static final Duration PATIENCE = Duration.ofHours(2);
 
     /** A query without state gets this many times the events, so that it too runs long enough to be timed. */
     private static final int STATELESS_FACTOR = 5;
 
+    private static final int ACCOUNTS = 100_000;
+
+    /** The job on tables gets this many times as many events on the heap as in RocksDB. */
+    private static final int HEAP_FACTOR = 3;
+
     enum Part {
         NEXMARK,
+        TABLES,
         DISK
     }
 
-    @Option(names = "--only", split = ",", description = "Parts to run: nexmark, disk (default: both).")
+    @Option(names = "--only", split = ",", description = "Parts to run: nexmark, tables, disk (default: all).")
     private Set<Part> parts = EnumSet.allOf(Part.class);
 
     @Option(names = "--contenders", split = ",", description = "gyre, flink (default: both).")
@@ -46,8 +60,16 @@ public final class StatefulBench extends AbstractBenchCommand {
                     + " times as many (default: ${DEFAULT-VALUE}).")
     private long events = 5_000_000;
 
-    @Option(names = "--nexmark-heap", description = "Heap for Nexmark (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--nexmark-heap",
+            description = "Heap for Nexmark, and for tables on the heap (default: ${DEFAULT-VALUE}).")
     private String nexmarkHeap = "4g";
+
+    @Option(
+            names = "--table-events",
+            description = "Events of the job on tables in RocksDB; on the heap it gets " + HEAP_FACTOR
+                    + " times as many (default: ${DEFAULT-VALUE}).")
+    private long tableEvents = 1_000_000;
 
     @Option(names = "--keys", description = "Keys on disk, with 1,000 bytes each (default: ${DEFAULT-VALUE}).")
     private int keys = 5_000_000;
@@ -55,7 +77,7 @@ public final class StatefulBench extends AbstractBenchCommand {
     @Option(names = "--updates", description = "Updates of random keys after the load (default: ${DEFAULT-VALUE}).")
     private long updates = 2_000_000;
 
-    @Option(names = "--disk-heap", description = "Heap for the job with state on disk (default: ${DEFAULT-VALUE}).")
+    @Option(names = "--disk-heap", description = "Heap for the jobs with state on disk (default: ${DEFAULT-VALUE}).")
     private String diskHeap = "512m";
 
     @Option(names = "--native-mib", description = "Memory of RocksDB outside the heap (default: ${DEFAULT-VALUE}).")
@@ -64,8 +86,8 @@ public final class StatefulBench extends AbstractBenchCommand {
     @Option(names = "--workers", description = "Parallelism (default: the number of processors).")
     private int workers = Runtime.getRuntime().availableProcessors();
 
-    @Option(names = "--snapshot-seconds", description = "Pause between two snapshots (default: ${DEFAULT-VALUE}).")
-    private int snapshotSeconds = 10;
+    @Option(names = "--snapshot-seconds", description = "Pause between two snapshots (default: 10, or 5 for tables).")
+    private @Nullable Integer snapshotSeconds;
 
     @Option(names = "--jvm", paramLabel = "OPTION", description = "Further options of each JVM (default: none).")
     private List<String> options = List.of();
@@ -77,25 +99,30 @@ public final class StatefulBench extends AbstractBenchCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        if (events < 1 || keys < 1 || updates < 1 || nativeMib < 1 || workers < 1 || snapshotSeconds < 1) {
+        if (LongStream.of(events, tableEvents, keys, updates, nativeMib, workers, snapshotSeconds(Part.TABLES))
+                .anyMatch(value -> value < 1)) {
             throw usageError(
-                    "--events, --keys, --updates, --native-mib, --workers and --snapshot-seconds must be positive");
+                    "--events, --table-events, --keys, --updates, --native-mib, --workers and --snapshot-seconds"
+                            + " must be positive");
         }
         boolean isCorrect = true;
         try (var scratch = new Scratch()) {
-            System.out.printf(
-                    "%s, %s; %d workers, %d s between snapshots%n",
-                    ChildJvm.machine(), scratch.fileSystem(), workers, snapshotSeconds);
+            System.out.printf("%s, %s; %d workers%n", ChildJvm.machine(), scratch.fileSystem(), workers);
             System.out.println("\"finish\" is the part of the seconds after the last input, with the final snapshot");
             if (parts.contains(Part.NEXMARK)) {
                 System.out.printf("%nNexmark on a heap of %s%n", nexmarkHeap);
-                isCorrect &= compare(queries.stream().map(this::workload).toList(), nexmarkHeap, scratch);
+                isCorrect &= compare(
+                        Part.NEXMARK, queries.stream().map(this::workload).toList(), nexmarkHeap, scratch);
+            }
+            if (parts.contains(Part.TABLES)) {
+                isCorrect &= compareTables(scratch);
             }
             if (parts.contains(Part.DISK)) {
                 System.out.printf(
                         "%n%.2f GB of state in RocksDB with %d MiB, and a heap of %s%n",
                         (double) keys * LargeState.VALUE_BYTES / 1e9, nativeMib, diskHeap);
-                isCorrect &= compare(List.of(new Workload.OnDisk(new LargeState(keys, updates))), diskHeap, scratch);
+                isCorrect &= compare(
+                        Part.DISK, List.of(new Workload.OnDisk(new LargeState(keys, updates))), diskHeap, scratch);
             }
         }
         return isCorrect ? 0 : 1;
@@ -105,17 +132,48 @@ public final class StatefulBench extends AbstractBenchCommand {
         return new Workload.Nexmark(query, query.isStateless() ? STATELESS_FACTOR * events : events);
     }
 
-    private boolean compare(List<Workload> workloads, String heap, Scratch scratch)
+    private int snapshotSeconds(Part part) {
+        return Objects.requireNonNullElse(snapshotSeconds, part == Part.TABLES ? 5 : 10);
+    }
+
+    private List<String> jvmOptions(String heap) {
+        var all = new ArrayList<>(List.of("-Xms" + heap, "-Xmx" + heap, "-XX:+AlwaysPreTouch"));
+        all.add("-XX:+ExitOnOutOfMemoryError");
+        all.addAll(options);
+        return all;
+    }
+
+    private boolean compareTables(Scratch scratch) throws IOException, InterruptedException {
+        var large = new Shop(ACCOUNTS, HEAP_FACTOR * tableEvents);
+        System.out.printf("%nTables on a heap of %s%n", nexmarkHeap);
+        boolean isCorrect =
+                compare(Part.TABLES, List.of(new Workload.Tables(large, Storage.HEAP)), nexmarkHeap, scratch);
+        isCorrect &= measurePlainLoop(large);
+        System.out.printf("%nTables in RocksDB with %d MiB, and a heap of %s%n", nativeMib, diskHeap);
+        var onDisk = new Workload.Tables(new Shop(ACCOUNTS, tableEvents), Storage.ROCKSDB);
+        return compare(Part.TABLES, List.of(onDisk), diskHeap, scratch) && isCorrect;
+    }
+
+    /** Prints the cost of the plain loop, and returns whether it has run to its end. */
+    private boolean measurePlainLoop(Shop input) throws IOException, InterruptedException {
+        var command = ChildJvm.command("loop", jvmOptions(nexmarkHeap), new PlainLoop(input));
+        var spans = ChildJvm.run(command, PATIENCE).results(Meter.Span.class);
+        System.out.println(
+                spans.isEmpty()
+                        ? "!!! FAILED: the plain loop has not run to its end"
+                        : "a plain loop, per record: " + spans.getFirst().costPerRecord(input.events()));
+        return !spans.isEmpty();
+    }
+
+    private boolean compare(Part part, List<Workload> workloads, String heap, Scratch scratch)
             throws IOException, InterruptedException {
-        var setup = new Engine.Setup(workers, Duration.ofSeconds(snapshotSeconds), nativeMib << 20);
-        var jvmOptions = new ArrayList<>(List.of("-Xms" + heap, "-Xmx" + heap, "-XX:+AlwaysPreTouch"));
-        jvmOptions.add("-XX:+ExitOnOutOfMemoryError");
-        jvmOptions.addAll(options);
+        System.out.printf("%d s between snapshots%n", snapshotSeconds(part));
+        var setup = new Engine.Setup(workers, Duration.ofSeconds(snapshotSeconds(part)), nativeMib << 20);
         var ordered = contenders.stream().sorted().toList();
         var commands = ordered.stream()
                 .map(contender -> ChildJvm.command(
                         contender.classPathName(),
-                        jvmOptions,
+                        jvmOptions(heap),
                         new Runs(
                                 contender,
                                 setup,

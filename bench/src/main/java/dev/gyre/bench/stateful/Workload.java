@@ -4,10 +4,13 @@ import dev.gyre.bench.nexmark.Generator;
 import dev.gyre.bench.nexmark.queries.Query;
 import dev.gyre.bench.stateful.engine.Digest;
 import dev.gyre.bench.stateful.engine.Engine;
+import dev.gyre.bench.stateful.engine.Engine.Storage;
 import dev.gyre.bench.stateful.engine.LargeState;
 import dev.gyre.bench.stateful.engine.Meter;
 import dev.gyre.bench.stateful.engine.Meter.Mark;
 import dev.gyre.bench.stateful.engine.Meter.Metered;
+import dev.gyre.bench.stateful.tables.PlainLoop;
+import dev.gyre.bench.stateful.tables.Shop;
 import java.io.IOException;
 import java.io.Serializable;
 import java.nio.file.Files;
@@ -25,6 +28,11 @@ sealed interface Workload extends Serializable {
 
     /** Returns the digest of the correct results, if it can be computed without an engine. */
     Optional<Digest> expected();
+
+    /** Returns the multiple of Flink's speed that Gyre should reach. */
+    default double targetRatio() {
+        return 2;
+    }
 
     /** Runs the job in an empty folder, and returns the time that each of its phases took. */
     List<Phase> run(Engine engine, Path folder) throws Exception;
@@ -83,7 +91,37 @@ sealed interface Workload extends Serializable {
         }
     }
 
-    /** The job whose state is in RocksDB. */
+    /** The job on tables. */
+    record Tables(Shop input, Storage storage) implements Workload {
+        @Override
+        public String name() {
+            return "tables";
+        }
+
+        @Override
+        public Optional<Workload> warmUp() {
+            return Optional.of(new Tables(new Shop(input.accounts(), Math.ceilDiv(input.events(), 2)), storage));
+        }
+
+        @Override
+        public Optional<Digest> expected() {
+            return Optional.of(new PlainLoop(input).compute());
+        }
+
+        @Override
+        public double targetRatio() {
+            return storage == Storage.HEAP ? 3 : 2;
+        }
+
+        @Override
+        public List<Phase> run(Engine engine, Path folder) throws Exception {
+            engine.runTables(new Metered<>(input), storage, folder);
+            Meter.reach(Mark.COMPLETE);
+            return List.of(new Phase(name(), input.events(), Meter.between(Mark.STARTED, Mark.COMPLETE)));
+        }
+    }
+
+    /** The job whose state is much larger than the heap. */
     record OnDisk(LargeState input) implements Workload {
         @Override
         public String name() {

@@ -4,13 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.bench.nexmark.queries.Query;
 import dev.gyre.bench.stateful.engine.Digest;
+import dev.gyre.bench.stateful.engine.Engine;
 import dev.gyre.bench.stateful.engine.LargeState;
 import dev.gyre.bench.stateful.engine.Meter;
+import dev.gyre.bench.stateful.tables.Shop;
 import dev.gyre.stream.api.Change;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class ComparisonTest {
     private static final Workload QUERY = new Workload.Nexmark(Query.Q18, 100);
@@ -27,7 +32,7 @@ class ComparisonTest {
         var contenders = List.of(Contender.values());
         var comparison =
                 new Comparison(contenders, List.of(workload), new PrintStream(OutputStream.nullOutputStream()));
-        var phases = List.of(new Workload.Phase(workload.name(), 100, new Meter.Span(1, 2)));
+        var phases = List.of(new Workload.Phase(workload.name(), 100, new Meter.Span(1, 2, 3, 4)));
         for (int i = 0; i < digests.length; i++) {
             comparison.add(contenders.get(i), new Runs.Result(phases, 0, digests[i], 0));
         }
@@ -44,6 +49,17 @@ class ComparisonTest {
     @Test
     void aContenderWithoutAResultFailsTheRun() {
         assertThat(passes(QUERY, digest("a"))).isFalse();
+    }
+
+    @Test
+    void theJobOnTablesEqualsThePlainLoop(@TempDir Path folder) throws Exception {
+        var workload = new Workload.Tables(new Shop(500, 30_000), Engine.Storage.HEAP);
+        var expected = workload.expected().orElseThrow();
+        assertThat(expected.rows()).isGreaterThan(5_000);
+
+        Meter.reset();
+        workload.run(Contender.GYRE.engine(new Engine.Setup(2, Duration.ofSeconds(1), 0)), folder);
+        assertThat(Meter.digest()).isEqualTo(expected);
     }
 
     @Test

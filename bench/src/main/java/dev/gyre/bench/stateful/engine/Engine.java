@@ -3,6 +3,7 @@ package dev.gyre.bench.stateful.engine;
 import dev.gyre.bench.Input;
 import dev.gyre.bench.nexmark.Event;
 import dev.gyre.bench.nexmark.queries.Query;
+import dev.gyre.bench.stateful.tables.ShopEvent;
 import java.io.Serializable;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,12 @@ public interface Engine {
      */
     record Setup(int workers, Duration snapshotPause, long nativeBytes) implements Serializable {}
 
+    /** Where a job keeps its state. */
+    enum Storage {
+        HEAP,
+        ROCKSDB
+    }
+
     /**
      * Runs a query of Nexmark with its state on the heap.
      *
@@ -32,4 +39,11 @@ public interface Engine {
      * @param data an empty folder for the state and its snapshots
      */
     void runLargeState(Input<Long> keys, Path data) throws Exception;
+
+    /**
+     * Runs the job on tables.
+     *
+     * @param data an empty folder for the state and its snapshots
+     */
+    void runTables(Input<ShopEvent> events, Storage storage, Path data) throws Exception;
 }

@@ -1,11 +1,16 @@
 package dev.gyre.bench.stateful.engine;
 
 import com.sun.management.OperatingSystemMXBean;
+import com.sun.management.ThreadMXBean;
 import dev.gyre.bench.Input;
 import dev.gyre.bench.nexmark.queries.Windowing.ArrivalCount;
 import dev.gyre.stream.api.Change;
+import java.io.IOException;
 import java.io.Serializable;
+import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,16 +31,35 @@ public final class Meter {
         COMPLETE
     }
 
-    /** The readings of the clock and of this process's CPU time at a mark. */
-    private record Moment(long nanos, long cpuNanos) {
+    /** The readings of the clock and of this process's counters at a mark. */
+    private record Moment(long nanos, long cpuNanos, long allocatedBytes, double writtenBytes) {
         static Moment now() {
-            return new Moment(System.nanoTime(), PROCESS.getProcessCpuTime());
+            return new Moment(
+                    System.nanoTime(),
+                    PROCESS.getProcessCpuTime(),
+                    THREADS.getTotalThreadAllocatedBytes(),
+                    readWrittenBytes());
         }
     }
 
-    /** The time between two marks. */
-    public record Span(double seconds, double cpuSeconds) implements Serializable {}
+    /**
+     * The time between two marks, and what this process used in it.
+     *
+     * @param allocatedBytes the bytes allocated on the Java heap
+     * @param writtenBytes the bytes passed to system calls that write, or NaN on a system other than Linux
+     */
+    public record Span(double seconds, double cpuSeconds, double allocatedBytes, double writtenBytes)
+            implements Serializable {
+        /** Describes the cost of one of the records that were processed in this span. */
+        public String costPerRecord(long records) {
+            return "%.1f µs of CPU, %,.0f bytes allocated, %,.0f written"
+                    .formatted(1e6 * cpuSeconds / records, allocatedBytes / records, writtenBytes / records);
+        }
+    }
 
+    private static final Path IO_COUNTERS = Path.of("/proc/self/io");
+    private static final String WRITTEN_BYTES = "wchar: ";
+    private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
     private static final OperatingSystemMXBean PROCESS =
             ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
     private static final Map<Mark, Moment> MOMENTS = new ConcurrentHashMap<>();
@@ -60,7 +84,27 @@ public final class Meter {
     }
 
     public static Span between(Mark from, Mark to) {
-        return new Span((at(to).nanos() - at(from).nanos()) / 1e9, (at(to).cpuNanos() - at(from).cpuNanos()) / 1e9);
+        var start = at(from);
+        var end = at(to);
+        return new Span(
+                (end.nanos() - start.nanos()) / 1e9,
+                (end.cpuNanos() - start.cpuNanos()) / 1e9,
+                (double) (end.allocatedBytes() - start.allocatedBytes()),
+                end.writtenBytes() - start.writtenBytes());
+    }
+
+    private static double readWrittenBytes() {
+        if (!Files.exists(IO_COUNTERS)) {
+            return Double.NaN;
+        }
+        try (var lines = Files.lines(IO_COUNTERS)) {
+            return lines.filter(line -> line.startsWith(WRITTEN_BYTES))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(WRITTEN_BYTES.length())))
+                    .findFirst()
+                    .orElseThrow();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static Moment at(Mark mark) {

@@ -206,13 +206,13 @@ final class Codecs {
         return new Counts(in.readLong(), in.readLong(), in.readLong(), in.readLong());
     }
 
-    private static void writeLongs(DataOutputView out, long... values) throws IOException {
+    static void writeLongs(DataOutputView out, long... values) throws IOException {
         for (long value : values) {
             out.writeLong(value);
         }
     }
 
-    private static void writeTexts(DataOutputView out, String... texts) throws IOException {
+    static void writeTexts(DataOutputView out, String... texts) throws IOException {
         for (var text : texts) {
             writeText(text, out);
         }
@@ -225,7 +225,7 @@ final class Codecs {
         out.write(bytes);
     }
 
-    private static String readText(DataInputView in) throws IOException {
+    static String readText(DataInputView in) throws IOException {
         byte[] bytes = new byte[in.readInt()];
         in.readFully(bytes);
         return new String(bytes, StandardCharsets.UTF_8);

@@ -5,6 +5,7 @@ import dev.gyre.bench.nexmark.Event;
 import dev.gyre.bench.nexmark.queries.Query;
 import dev.gyre.bench.stateful.engine.Engine;
 import dev.gyre.bench.stateful.engine.LargeState;
+import dev.gyre.bench.stateful.tables.ShopEvent;
 import java.nio.file.Path;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.functions.OpenContext;
@@ -31,16 +32,38 @@ public record FlinkEngine(Setup setup) implements Engine {
 
     @Override
     public void runNexmark(Query query, Input<Event> events, Path data, Path files) throws Exception {
-        var configuration = configuration(data);
-        configuration.set(StateBackendOptions.STATE_BACKEND, "hashmap");
-        configuration.set(TaskManagerOptions.MANAGED_MEMORY_SIZE, MemorySize.ZERO);
-        var environment = StreamExecutionEnvironment.createLocalEnvironment(setup.workers(), configuration);
+        var environment = StreamExecutionEnvironment.createLocalEnvironment(setup.workers(), onHeap(data));
         new FlinkQueries(environment, events).add(query, files);
         environment.execute(query.toString());
     }
 
     @Override
     public void runLargeState(Input<Long> keys, Path data) throws Exception {
+        var environment = StreamExecutionEnvironment.createLocalEnvironment(setup.workers(), inRocksDb(data));
+        environment
+                .fromSource(new FlinkInput<>(keys, null), WatermarkStrategy.noWatermarks(), "keys", Types.LONG)
+                .keyBy(key -> key, Types.LONG)
+                .process(new Update(), Types.LONG)
+                .sinkTo(new TallySink<>());
+        environment.execute("large state");
+    }
+
+    @Override
+    public void runTables(Input<ShopEvent> events, Storage storage, Path data) throws Exception {
+        var configuration = storage == Storage.ROCKSDB ? inRocksDb(data) : onHeap(data);
+        var environment = StreamExecutionEnvironment.createLocalEnvironment(setup.workers(), configuration);
+        FlinkSalesJob.addTo(environment, events);
+        environment.execute("tables");
+    }
+
+    private Configuration onHeap(Path data) {
+        var configuration = configuration(data);
+        configuration.set(StateBackendOptions.STATE_BACKEND, "hashmap");
+        configuration.set(TaskManagerOptions.MANAGED_MEMORY_SIZE, MemorySize.ZERO);
+        return configuration;
+    }
+
+    private Configuration inRocksDb(Path data) {
         var configuration = configuration(data);
         configuration.set(StateBackendOptions.STATE_BACKEND, "rocksdb");
         configuration.set(CheckpointingOptions.INCREMENTAL_CHECKPOINTS, true);
@@ -50,13 +73,8 @@ public record FlinkEngine(Setup setup) implements Engine {
         configuration.setString("state.backend.rocksdb.use-bloom-filter", "true");
         configuration.setString("state.backend.rocksdb.compaction.level.use-dynamic-size", "true");
         configuration.setString("state.backend.rocksdb.compression.per.level", "NO_COMPRESSION");
-        var environment = StreamExecutionEnvironment.createLocalEnvironment(setup.workers(), configuration);
-        environment
-                .fromSource(new FlinkInput<>(keys, null), WatermarkStrategy.noWatermarks(), "keys", Types.LONG)
-                .keyBy(key -> key, Types.LONG)
-                .process(new Update(), Types.LONG)
-                .sinkTo(new TallySink<>());
-        environment.execute("large state");
+        configuration.setString("state.backend.rocksdb.timer-service.factory", "HEAP");
+        return configuration;
     }
 
     private Configuration configuration(Path data) {
