@@ -90,7 +90,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
     private void run() {
         try {
             while (true) {
-                check();
+                health.host().report(checkOrExplain());
                 logChanges();
                 Thread.sleep(CHECK_INTERVAL);
             }
@@ -99,11 +99,24 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
         }
     }
 
-    private void check() {
+    private List<Finding> checkOrExplain() {
+        try {
+            return check();
+        } catch (RuntimeException e) {
+            log.debug("{}: the health check has failed", nodeId, e);
+            var text = "the files and the certificate of " + nodeId + " cannot be checked: " + e;
+            return List.of(new Finding("health check", Severity.WARNING, text));
+        }
+    }
+
+    private List<Finding> check() {
         var findings = new ArrayList<Finding>();
         folderWatch.begin();
-        checkFiles().ifPresent(loss -> findings.add(new Finding("files", Severity.NOT_READY, loss)));
-        folderWatch.end();
+        try {
+            checkFiles().ifPresent(loss -> findings.add(new Finding("files", Severity.NOT_READY, loss)));
+        } finally {
+            folderWatch.end();
+        }
         certificates.get().ifPresent(certificate -> {
             var validity = new Validity(
                     certificate.getNotBefore().toInstant(),
@@ -111,7 +124,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
             expirySeconds = validity.end().getEpochSecond();
             validity.findingAt(Instant.now(), nodeId).ifPresent(findings::add);
         });
-        health.host().report(findings);
+        return findings;
     }
 
     private void logChanges() {
