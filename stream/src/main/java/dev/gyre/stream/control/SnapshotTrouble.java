@@ -20,13 +20,16 @@ public record SnapshotTrouble(long since, int failed, String reason) {
 
     /** Returns the notice for the user: what is failing, why, and what that means for the job. */
     String notice(ControlState state) {
+        var cause = "snapshots have been failing since snapshot " + since + " (failed: " + failed + "): " + reason;
+        if (state.stoppedBy().isPresent()) {
+            return cause;
+        }
         var consequence = state.areSourcesFinished()
                 ? "All sources have ended, and the job will complete with the first snapshot that succeeds"
                 : "The job keeps running, but a failure would restart it "
                         + state.lastCommitted()
                                 .map(last -> "from snapshot " + last.snapshot())
                                 .orElse("from its beginning");
-        return "snapshots have been failing since snapshot " + since + " (failed: " + failed + "): " + reason + ". "
-                + consequence + "; snapshots are retried automatically";
+        return cause + ". " + consequence + "; snapshots are retried automatically";
     }
 }

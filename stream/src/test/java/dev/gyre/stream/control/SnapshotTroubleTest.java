@@ -95,6 +95,19 @@ class SnapshotTroubleTest {
     }
 
     @Test
+    void stoppedJobDoesNotClaimToKeepRunning() {
+        works();
+        fails("the disk is full");
+        report(new Report.Failed(state.generation(), "the rows have changed their type", Optional.of(true)));
+        nowSeconds++;
+        step(new ControlInput.Tick());
+
+        assertThat(state.stoppedBy()).isPresent();
+        assertThat(notices()).anyMatch(notice -> notice.endsWith("the disk is full"));
+        assertThat(notices()).noneMatch(notice -> notice.contains("keeps running"));
+    }
+
+    @Test
     void jobAtItsEndSaysWhatItWaitsFor() {
         report(new Report.PartitionFinished(1, "in", "a"));
         report(new Report.Ended(1, 1));
