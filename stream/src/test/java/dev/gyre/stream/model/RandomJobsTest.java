@@ -31,7 +31,7 @@ class RandomJobsTest {
 
     @Test
     void stateIsBoundedIfTheLiveKeysAre() {
-        var seeds = Seeds.of(10, 1_000);
+        var seeds = Seeds.of(10, 1_000).pinned(508);
         var entries = new AtomicLong();
         seeds.forEach(seed -> entries.addAndGet(JOBS.checkBound(seed)));
         if (!seeds.isReplay()) {

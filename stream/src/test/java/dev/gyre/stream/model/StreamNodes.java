@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -111,14 +112,17 @@ record StreamNodes(Draft draft) {
                         .map(entry -> entry.value().row()));
     }
 
-    /** With retries, every fourth attempt fails. The second version of the job reverses the choice of order. */
+    /**
+     * With retries, one attempt in four fails, at random, because a fixed period can hit the same record every time. The
+     * second version of the job reverses the choice of order.
+     */
     private Node lookUp(Node input) {
         boolean retries = draft.recently();
         boolean isOrdered = draft.random.nextBoolean();
         var node = draft.node("lookup", input);
         var attempts = new AtomicLong();
         Function<Long, CompletionStage<Long>> call = value -> {
-            boolean fails = retries && attempts.incrementAndGet() % 4 == 0;
+            boolean fails = retries && new SplittableRandom(attempts.incrementAndGet()).nextInt(4) == 0;
             return SimulatedCalls.answerAfter(Duration.ofMillis(value % 4), () -> {
                 if (fails) {
                     throw new IOException("unavailable");
