@@ -1,5 +1,6 @@
 package dev.gyre.bench.stream.job;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gyre.formats.JsonLines;
 import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.Job;
@@ -7,6 +8,8 @@ import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.Keyed;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.FileSink;
@@ -23,9 +26,20 @@ public final class GyreRevenue {
 
     record Revenue(String customer, long minute, long orders, long cents) {}
 
+    /** The same program with the JSON library that the Flink job uses. */
+    public static final class WithJackson {
+        private WithJackson() {}
+
+        /** Runs the job with the arguments of {@link GyreRevenue#main}. */
+        public static void main(String[] args) throws InterruptedException {
+            var mapper = new ObjectMapper();
+            run(JsonLines.of(Order.class, mapper), JsonLines.of(Revenue.class, mapper), args);
+        }
+    }
+
     private GyreRevenue() {}
 
-    private static Job job(Path input, Path output) {
+    private static Job job(Source<Order> orders, Sink<Revenue> revenue) {
         Aggregate<Order, Totals, Totals> totals = Aggregate.of(
                 () -> new Totals(0, 0),
                 (sum, order) -> new Totals(sum.orders() + 1, sum.cents() + order.cents()),
@@ -34,7 +48,7 @@ public final class GyreRevenue {
         return Job.named(
                 "revenue",
                 flow -> flow.types(Order.class, Totals.class)
-                        .source("orders", TextFiles.in(input).as(JsonLines.of(Order.class)))
+                        .source("orders", orders)
                         .assignMillis(Order::placedAt)
                         .maxOutOfOrderness(Orders.OUT_OF_ORDERNESS)
                         .keyBy("customer", Order::customer)
@@ -42,7 +56,7 @@ public final class GyreRevenue {
                         .aggregate("totals", totals)
                         .entries()
                         .map(GyreRevenue::revenue)
-                        .sink("revenue", FileSink.of(output, JsonLines.of(Revenue.class))));
+                        .sink("revenue", revenue));
     }
 
     private static Revenue revenue(Keyed<String, WindowResult<Totals>> entry) {
@@ -59,7 +73,12 @@ public final class GyreRevenue {
      * workers. They are followed by the data folder of a {@link LocalJob}, or by the flags of a node of a cluster.
      */
     public static void main(String[] args) throws InterruptedException {
-        var job = job(Path.of(args[0]), Path.of(args[1]));
+        run(JsonLines.of(Order.class), JsonLines.of(Revenue.class), args);
+    }
+
+    private static void run(JsonLines<Order> input, JsonLines<Revenue> output, String[] args)
+            throws InterruptedException {
+        var job = job(TextFiles.in(Path.of(args[0])).as(input), FileSink.of(Path.of(args[1]), output));
         var pause = Duration.parse(args[2]);
         int workers = Integer.parseInt(args[3]);
         if (args[4].startsWith("--")) {

@@ -33,9 +33,16 @@ public final class JobBench extends AbstractBenchCommand {
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(5);
 
     enum Contender {
-        LOCAL,
-        CLUSTER,
-        FLINK;
+        LOCAL(GyreRevenue.class),
+        JACKSON(GyreRevenue.WithJackson.class),
+        CLUSTER(GyreRevenue.class),
+        FLINK(FlinkRevenue.class);
+
+        private final Class<?> main;
+
+        Contender(Class<?> main) {
+            this.main = main;
+        }
 
         @Override
         public String toString() {
@@ -43,7 +50,11 @@ public final class JobBench extends AbstractBenchCommand {
         }
     }
 
-    @Option(names = "--only", split = ",", description = "Contenders to run: local, cluster, flink (default: all).")
+    @Option(
+            names = "--only",
+            split = ",",
+            description = "Contenders to run: local, jackson (local with Flink's JSON library), cluster, flink"
+                    + " (default: all).")
     private List<Contender> contenders = List.of(Contender.values());
 
     @Option(names = "--lines", description = "Lines of input (default: ${DEFAULT-VALUE}).")
@@ -52,7 +63,7 @@ public final class JobBench extends AbstractBenchCommand {
     @Option(names = "--keys", description = "Customers; a window has twice as many lines (default: ${DEFAULT-VALUE}).")
     private int keys = 1_000_000;
 
-    @Option(names = "--workers", description = "Parallelism of local and flink (default: the number of processors).")
+    @Option(names = "--workers", description = "Parallelism in one JVM (default: the number of processors).")
     private int workers = Runtime.getRuntime().availableProcessors();
 
     @Option(names = "--snapshot-seconds", description = "Pause between two snapshots (default: ${DEFAULT-VALUE}).")
@@ -99,6 +110,7 @@ public final class JobBench extends AbstractBenchCommand {
             }
         }
         printRatio(rates, Contender.LOCAL, Contender.FLINK, TARGET_AGAINST_FLINK);
+        printRatio(rates, Contender.JACKSON, Contender.FLINK, TARGET_AGAINST_FLINK);
         printRatio(rates, Contender.CLUSTER, Contender.LOCAL, TARGET_OF_CLUSTER);
         return 0;
     }
@@ -134,8 +146,7 @@ public final class JobBench extends AbstractBenchCommand {
             if (contender == Contender.CLUSTER) {
                 remark = runCluster(processes, arguments, data);
             } else {
-                var main = contender == Contender.FLINK ? FlinkRevenue.class : GyreRevenue.class;
-                processes.start(command(main, arguments, data));
+                processes.start(command(contender.main, arguments, data));
                 processes.await(() -> false);
             }
             return new Run(processes.elapsed().toMillis() / 1e3, processes.cpu().toMillis() / 1e3, remark);
@@ -150,7 +161,7 @@ public final class JobBench extends AbstractBenchCommand {
             String[] flags = {
                 "--node", "n" + i, "--listen", endpoints.address(i), "--peers", endpoints.peers(), "--data-dir", data
             };
-            processes.start(command(GyreRevenue.class, arguments, flags));
+            processes.start(command(Contender.CLUSTER.main, arguments, flags));
         }
         try (var client = NetClient.to(endpoints.address(0), JobControl.class)) {
             processes.await(() -> status(client)
