@@ -155,7 +155,7 @@ class ChangedTablesTest {
         assertThat(failure.apply(Comparator.naturalOrder()))
                 .hasMessageContaining("[-2, 1]")
                 .matches(OperatorFailure::isSkippable);
-        assertThat(failure.apply((a, b) -> Math.toIntExact(Long.MAX_VALUE)))
+        assertThat(failure.apply((a, b) -> Math.toIntExact((a - b) << 32)))
                 .hasMessageContaining("the comparator of byTime")
                 .matches(thrown -> !thrown.isSkippable());
     }
