@@ -678,7 +678,7 @@ public final class KeyedStream<K, T> {
      * @param toRow returns the row that a record stands for, or empty for a deletion
      */
     public <V> Table<K, V> asTable(String name, Function<? super T, Optional<V>> toRow) {
-        return new TableInput<>(this).asTable(name, toRow);
+        return new Table.Input<>(this).asTable(name, toRow);
     }
 
     /**
@@ -695,7 +695,7 @@ public final class KeyedStream<K, T> {
      *     result, which must not be null
      */
     public <A, R> Table<K, R> aggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new TableInput<>(this).aggregate(name, aggregate);
+        return new Table.Input<>(this).aggregate(name, aggregate);
     }
 
     /**
@@ -712,7 +712,7 @@ public final class KeyedStream<K, T> {
      * @since 0.3.0
      */
     public <A, R> KeyedStream<K, R> finalAggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new TableInput<>(this).finalAggregate(name, aggregate);
+        return new Table.Input<>(this).finalAggregate(name, aggregate);
     }
 
     /**
@@ -723,7 +723,7 @@ public final class KeyedStream<K, T> {
      * @param name the name of the state; unique in the job
      */
     public KeyedStream<K, T> deduplicate(String name) {
-        return new TableInput<>(this).deduplicate(name, Optional.empty());
+        return new Table.Input<>(this).deduplicate(name, Optional.empty());
     }
 
     /**
@@ -762,7 +762,7 @@ public final class KeyedStream<K, T> {
      */
     public <A, R> KeyedStream<K, R> countWindow(
             String name, int size, int slide, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new TableInput<>(this).countWindow(name, size, slide, aggregate);
+        return new Table.Input<>(this).countWindow(name, size, slide, aggregate);
     }
 
     /**

@@ -149,12 +149,12 @@ public final class TimeOrdered<K, T> {
 
     /** Returns {@link KeyedStream#asTable(String, Function)} with the settings of {@link #asTable(String)}. */
     public <V> Table<K, V> asTable(String name, Function<? super T, Optional<V>> toRow) {
-        return new TableInput<>(this).asTable(name, toRow);
+        return new Table.Input<>(this).asTable(name, toRow);
     }
 
     /** Returns {@link KeyedStream#aggregate} with this tie-break. Late records count unless they are diverted. */
     public <A, R> Table<K, R> aggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new TableInput<>(this).aggregate(name, aggregate);
+        return new Table.Input<>(this).aggregate(name, aggregate);
     }
 
     /**
@@ -163,25 +163,25 @@ public final class TimeOrdered<K, T> {
      * @since 0.3.0
      */
     public <A, R> KeyedStream<K, R> finalAggregate(String name, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new TableInput<>(this).finalAggregate(name, aggregate);
+        return new Table.Input<>(this).finalAggregate(name, aggregate);
     }
 
     /**
      * Returns {@link KeyedStream#deduplicate(String)} with this tie-break. Late records count unless they are diverted.
      */
     public KeyedStream<K, T> deduplicate(String name) {
-        return new TableInput<>(this).deduplicate(name, Optional.empty());
+        return new Table.Input<>(this).deduplicate(name, Optional.empty());
     }
 
     /** Returns {@link KeyedStream#deduplicate(String, Duration)} with the settings of {@link #deduplicate(String)}. */
     public KeyedStream<K, T> deduplicate(String name, Duration timeToLive) {
-        return new TableInput<>(this).deduplicate(name, Optional.of(timeToLive));
+        return new Table.Input<>(this).deduplicate(name, Optional.of(timeToLive));
     }
 
     /** Returns {@link KeyedStream#countWindow} with this tie-break. Late records count unless they are diverted. */
     public <A, R> KeyedStream<K, R> countWindow(
             String name, int size, int slide, Aggregate<? super T, A, ? extends R> aggregate) {
-        return new TableInput<>(this).countWindow(name, size, slide, aggregate);
+        return new Table.Input<>(this).countWindow(name, size, slide, aggregate);
     }
 
     /**
@@ -190,13 +190,13 @@ public final class TimeOrdered<K, T> {
      */
     public <V, R> KeyedStream<K, R> join(
             String name, Table<K, V> table, BiFunction<? super T, ? super V, ? extends R> function) {
-        return new TableInput<>(this).join(name, table, function);
+        return new Table.Input<>(this).join(name, table, function);
     }
 
     /** Returns {@link KeyedStream#leftJoin} with this tie-break. Late records are joined unless they are diverted. */
     public <V, R> KeyedStream<K, R> leftJoin(
             String name, Table<K, V> table, BiFunction<? super T, Optional<V>, ? extends R> function) {
-        return new TableInput<>(this).leftJoin(name, table, function);
+        return new Table.Input<>(this).leftJoin(name, table, function);
     }
 
     /** Returns this input with late records delivered, unless they are diverted. */

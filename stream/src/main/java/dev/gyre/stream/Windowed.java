@@ -179,9 +179,12 @@ public final class Windowed<K, T> {
      * rankings of such a table keep the rows of all windows.
      *
      * <pre>{@code
-     * Table<SubKey<String, Long>, WindowUpdate<Long>> perHour = orders.window(Windows.tumbling(Duration.ofHours(1)))
+     * Table<Long, List<Score>> leaders = orders.window(Windows.tumbling(Duration.ofHours(1)))
      *         .withRetention(Retention.silent(Duration.ofDays(1)))
-     *         .aggregate("orders per hour", Aggregate.count(), Trigger.every(Duration.ofMinutes(1)));
+     *         .aggregate("orders per hour", Aggregate.count(), Trigger.every(Duration.ofMinutes(1)))
+     *         .mapWithKey((key, update) -> new Score(key.outer(), key.inner(), update.value()))
+     *         .groupBy("hour", Score::hour)
+     *         .top("leaders", 3, Score::orders);
      * }</pre>
      *
      * @since 0.3.0
@@ -249,10 +252,10 @@ public final class Windowed<K, T> {
                             + " result for a window is final: wait longer with maxOutOfOrderness(…) instead");
         }
         stream.graph().registerType(TriggeredWindows.OpenWindow.class);
-        var input = new TableInput<>(lateHandler.map(stream.byTime()::lateTo).orElseGet(stream::byTime));
+        var input = new Table.Input<>(lateHandler.map(stream.byTime()::lateTo).orElseGet(stream::byTime));
         var function =
                 new TriggeredWindows<K, T, A, R>(definition.layout, aggregate, trigger, retention, input.copier());
-        var declaration = TableInput.declare(retention, WindowDeclarations.withTrigger(definition.declaration));
+        var declaration = Table.Input.declare(retention, WindowDeclarations.withTrigger(definition.declaration));
         KeyedStream<K, ?> updates = input.process(name, declaration, function);
         return new Table<>(
                 name,

@@ -253,6 +253,29 @@ class TablesExamplesTest {
     }
 
     @Test
+    void rankingForgetsAnOrderAfterADay() throws InterruptedException {
+        long later = Duration.ofDays(2).toSeconds();
+        assertThat(run(flow -> {
+                    var openOrders = flow.source(
+                                    "orders",
+                                    Sources.of(new Order(10, 1, "ann", 1, true), new Order(later, 2, "bob", 1, true)))
+                            .assignMillis(order -> 1000 * order.second())
+                            .inOrder()
+                            .keyBy("id", Order::id)
+                            .asTable("open orders");
+                    Table<String, List<Order>> largestToday = openOrders
+                            .withRetention("orders of today", Retention.of(Duration.ofDays(1)))
+                            .groupBy("customer", Order::customer)
+                            .top("largest today", 3, Order::cents);
+                    return largestToday
+                            .map(orders -> orders.getFirst().customer())
+                            .changes()
+                            .values();
+                }))
+                .containsExactlyInAnyOrder("+ann", "-ann", "+bob");
+    }
+
+    @Test
     void leaderboardKeepsItsLastListsAlthoughTheirWindowsExpire() throws InterruptedException {
         long later = Duration.ofDays(2).toSeconds();
         assertThat(run(flow -> {

@@ -29,8 +29,8 @@ import dev.gyre.stream.state.TypeCheck;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -83,7 +83,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
      */
     private final boolean checksInput;
 
-    private final Set<Class<?>> inputClasses = new HashSet<>();
+    private final Set<Class<?>> inputClasses = new LinkedHashSet<>();
 
     /** Whether keys get marks. They are of use only to a function that can tell late records from others. */
     private final boolean setsMarks;
@@ -124,7 +124,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     private final List<Postponed> postponed = new ArrayList<>();
 
     /** For the keys of the group that is being drained, how many more timers each may set after the end of the input. */
-    private final Map<Object, Long> timersLeft = new HashMap<>();
+    private final Map<Object, Long> timersLeft = new LinkedHashMap<>();
 
     private final Map<Irregularity, Irregularity.Tally> irregularities = new EnumMap<>(Irregularity.class);
     private long emitted;

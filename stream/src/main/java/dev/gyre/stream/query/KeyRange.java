@@ -19,7 +19,7 @@ import java.util.function.UnaryOperator;
  * like those of a {@link MapState}: numbers, strings and times naturally, and records and lists component by component.
  *
  * <pre>{@code
- * KeyRange firstPage = KeyRange.all().from("a").before("n").limit(100);
+ * KeyRange range = KeyRange.all().from("b").before("e").limit(100);
  * }</pre>
  *
  * <p>If an answer has as many entries as the limit, ask for the next page with {@link #after} and its last key. Instances

@@ -81,8 +81,8 @@ public final class Query<T> {
      * It reads the whole state of the operator, since keys are partitioned by their hashes.
      *
      * <pre>{@code
-     * Query<SequencedMap<String, Long>> totals =
-     *         Query.range("total", KeyRange.all().from("a").before("n")).map(String.class, Long.class);
+     * KeyRange range = KeyRange.all().from("b").before("e").limit(100);
+     * Query<SequencedMap<String, Long>> totals = Query.range("total", range).map(String.class, Long.class);
      * }</pre>
      *
      * @param operator the name of a stateful operator

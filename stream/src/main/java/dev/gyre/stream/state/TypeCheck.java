@@ -3,7 +3,7 @@ package dev.gyre.stream.state;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.Types;
 import java.util.Collections;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -56,7 +56,7 @@ public final class TypeCheck {
     private int checkedVersion;
 
     /** The classes of the entries that {@link #checkEntry} has found to fit. */
-    private final Set<Fitting> fitting = new HashSet<>();
+    private final Set<Fitting> fitting = new LinkedHashSet<>();
 
     /** The named state of rows whose types are being compared. */
     private String rowState = "";
@@ -70,7 +70,7 @@ public final class TypeCheck {
      */
     public record Rows(Set<String> states, Predicate<String> mayMix) {
         /** Those of an operator that has no rows. */
-        public static final Rows NONE = new Rows(Set.of(), type -> false);
+        public static final Rows NONE = new Rows(Collections.emptySet(), type -> false);
     }
 
     /** How the types at a position are compared. */

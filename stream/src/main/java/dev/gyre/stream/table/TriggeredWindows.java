@@ -65,8 +65,10 @@ public record TriggeredWindows<K, T, A, R>(
     public static SortedMap<Object, Object> rowsOf(Object key, StateInspector group) {
         var rows = new TreeMap<Object, Object>();
         group.contents(key, CLOSED.name()).ifPresent(closed -> rows.putAll((Map<?, ?>) closed));
-        ((Map<?, ?>) group.contents(key, WINDOWS.name()).orElse(Map.of()))
-                .forEach((start, open) -> ((OpenWindow<?, ?>) open).emitted().ifPresent(row -> rows.put(start, row)));
+        group.contents(key, WINDOWS.name())
+                .ifPresent(windows -> ((Map<?, ?>) windows)
+                        .forEach((start, open) ->
+                                ((OpenWindow<?, ?>) open).emitted().ifPresent(row -> rows.put(start, row))));
         return rows;
     }
 
