@@ -73,10 +73,11 @@ class FullRestoreTest {
         }
     }
 
+    /** The puts are repeatable, because on a busy machine a commit can take longer than the server waits for it. */
     private static void fill(NetClient<KvMsg> client, String value) {
         for (int stored = 0; ; stored += CONCURRENT_PUTS) {
             var puts = IntStream.range(stored, stored + CONCURRENT_PUTS)
-                    .mapToObj(key -> client.call(new KvMsg.Put(Integer.toString(key), value), TIMEOUT))
+                    .mapToObj(key -> client.ask(new KvMsg.Put(Integer.toString(key), value), TIMEOUT))
                     .toList();
             var outcomes = puts.stream().map(CompletableFuture::join).toList();
             if (outcomes.stream().anyMatch(outcome -> !(outcome instanceof Outcome.Ok))) {

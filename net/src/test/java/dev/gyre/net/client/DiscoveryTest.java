@@ -231,8 +231,11 @@ class DiscoveryTest {
             assertThat(servedBy(client, new Write("n1"))).isEqualTo("n1");
             assertThat(servedBy(client, new Write("n0"))).isEqualTo("n0");
             publish("n0");
-            assertThat(servedBy(client, new Write("n0"))).isEqualTo("n0");
-            awaitClients("n1", 0);
+            // An address is dropped by the first reply that follows the new list, and a reply may overtake the list.
+            await().atMost(TIMEOUT).until(() -> {
+                assertThat(servedBy(client, new Write("n0"))).isEqualTo("n0");
+                return node("n1").status().clients() == 0;
+            });
             assertThat(client.call(new Write("n1"), BRIEF).join()).isNotInstanceOf(Outcome.Ok.class);
         }
     }
