@@ -8,7 +8,7 @@ import dev.gyre.bench.stateful.engine.Engine;
 import dev.gyre.bench.stateful.engine.Engine.Storage;
 import dev.gyre.bench.stateful.engine.LargeState;
 import dev.gyre.bench.stateful.engine.Meter;
-import dev.gyre.bench.stateful.tables.PlainLoop;
+import dev.gyre.bench.stateful.engine.PlainLoop;
 import dev.gyre.bench.stateful.tables.Shop;
 import java.io.IOException;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import dev.gyre.bench.stateful.engine.LargeState;
 import dev.gyre.bench.stateful.engine.Meter;
 import dev.gyre.bench.stateful.engine.Meter.Mark;
 import dev.gyre.bench.stateful.engine.Meter.Metered;
-import dev.gyre.bench.stateful.tables.PlainLoop;
+import dev.gyre.bench.stateful.engine.PlainLoop;
 import dev.gyre.bench.stateful.tables.Shop;
 import java.io.IOException;
 import java.io.Serializable;

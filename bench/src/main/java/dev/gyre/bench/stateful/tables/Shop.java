@@ -54,7 +54,7 @@ public record Shop(int accounts, long events) implements Input<ShopEvent> {
     }
 
     /** Returns the event at an index in the order of time. A move precedes the orders of its millisecond. */
-    ShopEvent event(long index) {
+    public ShopEvent event(long index) {
         long time = index / EVENTS_PER_MILLI;
         long slot = index % EVENTS_PER_MILLI;
         long random = Input.mix(index);

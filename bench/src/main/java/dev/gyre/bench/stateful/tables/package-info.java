@@ -1,4 +1,4 @@
-/** The job on tables of {@code bench/run stateful}: its records, its input, and its versions for Gyre and a plain loop. */
+/** The job on tables of {@code bench/run stateful}: its records, its input, and its version for Gyre. */
 @NullMarked
 package dev.gyre.bench.stateful.tables;
 

@@ -1,9 +1,9 @@
-package dev.gyre.bench.stateful.tables;
+package dev.gyre.bench.stateful.engine;
 
 import dev.gyre.bench.ChildJvm;
-import dev.gyre.bench.stateful.engine.Digest;
-import dev.gyre.bench.stateful.engine.Meter;
 import dev.gyre.bench.stateful.engine.Meter.Mark;
+import dev.gyre.bench.stateful.tables.SalesJob;
+import dev.gyre.bench.stateful.tables.Shop;
 import dev.gyre.bench.stateful.tables.ShopEvent.Market;
 import dev.gyre.bench.stateful.tables.ShopEvent.MarketTotals;
 import dev.gyre.bench.stateful.tables.ShopEvent.Move;
