@@ -69,10 +69,10 @@ class ReleasedTablesTest {
         engine.close();
     }
 
-    /** The last of the features is the cause. */
+    /** The last of the features is the cause. The time in the first symptom is just after that of the future record. */
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = ';', textBlock = """
-            future record freezes an idle table ; SILENCE FUTURE     ; the changes of n\\d+ = (count|fold|top|bottom)
+            future record freezes an idle table ; SILENCE FUTURE     ; (?s)= table\\[.*but was.*time=3162240000000000001
             join sees a future row              ; SILENCE OVERTAKING ; the records of n\\d+ = stream-table join
             row of a window is inserted twice   ; RESUME             ; the chain of n\\d+ = window with a trigger
             later record erases an entry        ;                    ; the records of n\\d+ = map with a time to live
