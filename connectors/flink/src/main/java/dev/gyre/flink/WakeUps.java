@@ -27,7 +27,7 @@ final class WakeUps {
         this.work = work;
     }
 
-    /** Has the work run soon. Any thread may call this, and calls are merged until the work begins. */
+    /** Schedules the work. Any thread may call this, and calls are merged until the work begins. */
     void now() {
         if (!isPosted.getAndSet(true)) {
             try {

@@ -133,7 +133,7 @@ final class BroadcastMap {
         }
     }
 
-    /** Has {@code listener} called with each key that is looked up and is unknown. */
+    /** Registers a listener that is called with each unknown key that is looked up. */
     void onMiss(Consumer<Object> listener) {
         missListener = listener;
     }

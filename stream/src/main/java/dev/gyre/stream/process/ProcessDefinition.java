@@ -97,7 +97,7 @@ public record ProcessDefinition(
      * @param mayMixTypes tests whether the application allows rows of other types beside those of a stored type
      */
     public record Surroundings(long maxLead, boolean passesSilence, Predicate<String> mayMixTypes) {
-        /** Those of an operator that stands alone. */
+        /** The value for an operator that stands alone. */
         public static final Surroundings NONE = new Surroundings(FutureLimits.DEFAULT.maxJump(), false, type -> false);
     }
 

@@ -69,7 +69,7 @@ public final class TypeCheck {
      * @param mayMix tests whether the application allows other types beside a stored one
      */
     public record Rows(Set<String> states, Predicate<String> mayMix) {
-        /** Those of an operator that has no rows. */
+        /** The value for an operator that stores no rows. */
         public static final Rows NONE = new Rows(Collections.emptySet(), type -> false);
     }
 

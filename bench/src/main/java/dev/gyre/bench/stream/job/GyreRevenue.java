@@ -26,7 +26,7 @@ public final class GyreRevenue {
 
     record Revenue(String customer, long minute, long orders, long cents) {}
 
-    /** The same program with the JSON library that the Flink job uses. */
+    /** Runs this job with Jackson, which the Flink job uses too. */
     public static final class WithJackson {
         private WithJackson() {}
 
