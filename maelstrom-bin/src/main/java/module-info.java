@@ -9,6 +9,5 @@ open module dev.gyre.maelstrom {
     requires info.picocli;
     requires jdk.httpserver;
     requires java.management;
-    requires java.net.http;
     requires org.slf4j;
 }

@@ -1,12 +1,13 @@
 /**
  * A keyed dataflow engine with exactly-once state, built on Raft. Start with {@link dev.gyre.stream.Job}. The module
- * opens no sockets, except in {@code dev.gyre.stream.http}, which serves a running job over HTTP.
+ * opens no sockets, except in {@code dev.gyre.stream.http}, which serves and controls running jobs over HTTP.
  */
 @org.jspecify.annotations.NullMarked
-@SuppressWarnings("module") // gyre-rocksdb is built after this module
+@SuppressWarnings("module") // the targets of the qualified exports are built after this module
 module dev.gyre.stream {
     requires transitive dev.gyre.raft;
     requires java.management;
+requires java.net.http;
     requires java.sql;
     requires jdk.httpserver;
     requires org.slf4j;
@@ -18,6 +19,7 @@ module dev.gyre.stream {
     exports dev.gyre.stream.connector;
     exports dev.gyre.stream.control;
     exports dev.gyre.stream.exchange;
+exports dev.gyre.stream.handle;
     exports dev.gyre.stream.http;
     exports dev.gyre.stream.io;
     exports dev.gyre.stream.metrics;
@@ -25,7 +27,9 @@ module dev.gyre.stream {
     exports dev.gyre.stream.snapshot;
     exports dev.gyre.stream.testing;
     exports dev.gyre.stream.writeahead;
-    exports dev.gyre.stream.rows to
+    exports dev.gyre.stream.routes to dev.gyre.maelstrom;
+exports dev.gyre.stream.node to dev.gyre.maelstrom;
+exports dev.gyre.stream.rows to
             dev.gyre.rocksdb;
     exports dev.gyre.stream.state to
             dev.gyre.rocksdb;
@@ -45,7 +49,9 @@ module dev.gyre.stream {
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.query to
             com.fasterxml.jackson.databind;
-    opens dev.gyre.stream.transport to
+    opens dev.gyre.stream.routes to com.fasterxml.jackson.databind;
+opens dev.gyre.stream.stage to com.fasterxml.jackson.databind;
+opens dev.gyre.stream.transport to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.checkpoint to
             com.fasterxml.jackson.databind;

@@ -1,5 +1,8 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.node.JobRouter;
+import dev.gyre.stream.routes.RouteService;
+import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
 import dev.gyre.core.host.Flags;
@@ -94,34 +97,21 @@ import java.util.stream.Stream;
  *
  * <h2>Requests</h2>
  *
- * <p>Clients control the job by sending these messages to any node:
- *
- * <pre>
- * {"type":"job_status"}
- * {"type":"job_graph"}
- * {"type":"job_metrics"}
- * {"type":"job_query","operator":"total","key":"alice"}
- * {"type":"rescale","workers":4}
- * {"type":"rescale_onto","nodes":["n0","n2"]}
- * {"type":"resume_job"}
- * {"type":"job_savepoint","folder":"/backups/new"}
- * {"type":"list_nodes"}
- * {"type":"add_node","node":"n3"}
- * {"type":"remove_node","node":"n1"}
- * {"type":"asked","request":{"type":"suspend","id":"any unique text"}}
- * </pre>
- *
- * <p>The last form accepts any {@link Request}, and is what the {@code job} command sends.
+ * <p>The enclosing service controls the job through its {@link #handle}, and another process through a
+ * {@link dev.gyre.stream.http.JobClient}, the {@code job} command or the node's HTTP routes. Every node also accepts the
+ * messages that {@code docs/reference/jobs.md} lists.
  *
  * <p>All methods must be called on the node's thread, and promises complete on that thread.
  */
 public final class ClusterJob {
     private final JobNode node;
     private final MembershipAdminService membership;
+private final JobHandle handle;
 
-    ClusterJob(JobNode node, MembershipAdminService membership) {
+    ClusterJob(JobNode node, MembershipAdminService membership, JobHandle handle) {
         this.node = node;
         this.membership = membership;
+this.handle = handle;
     }
 
     /**
@@ -305,7 +295,7 @@ public final class ClusterJob {
      * last snapshot, once enough nodes are up. For several jobs in one node, use {@link ClusterJobs}.
      *
      * @param groups the node's Raft groups, to which the job adds its own
-     * @return the handle through which the enclosing service can control the job
+     * @return the object through which the enclosing service can control the job
      * @throws JobException if the initial value of a fold cannot be serialized; the message names the operator and the
      *     type
      */
@@ -331,14 +321,18 @@ public final class ClusterJob {
         var membership = membership(node, groups);
         var jobNode = new Launch(job, settings, JobFlags.in(node.arguments(), Map.of()), "")
                 .embedNode(node, groups, membership);
-        node.embed(
-                JobControl.class,
-                (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph(job), records));
-        QueryService.embed(node).addDefault(jobNode.queries());
-        return new ClusterJob(jobNode, membership);
-    }
+        var graph = graph(job);
+node.embed(JobControl.class, (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph, records));
+return new ClusterJob(jobNode, membership, serve(node, jobNode, graph));
+}
 
-    static MembershipAdminService membership(NodeContext<?, ?> node, RaftGroups<?> groups) {
+/** Serves the queries and the routes of a node's only job, and returns its handle. */
+private static JobHandle serve(NodeContext<?, ?> node, JobNode jobNode, JobControl.JobGraphOk graph) {
+QueryService.embed(node).addDefault(jobNode.queries());
+return RouteService.embed(node).add(JobRouter.DEFAULT, jobNode, graph);
+}
+
+static MembershipAdminService membership(NodeContext<?, ?> node, RaftGroups<?> groups) {
         return node.embed(
                 MembershipAdminMessage.class,
                 (NodeContext<MembershipAdminMessage, Runnable> own) -> new MembershipAdminService(own, groups));
@@ -480,8 +474,9 @@ public final class ClusterJob {
                 JobFlags.in(node.arguments(), isTraining() ? Map.of() : System.getenv()),
                 "");
         var jobNode = launch.embedNode(node, groups, membership(node, groups));
-        QueryService.embed(node).addDefault(jobNode.queries());
-        return new JobConsole(node, jobNode, graph(built), records);
+        var graph = graph(built);
+serve(node, jobNode, graph);
+return new JobConsole(node, jobNode, graph, records);
     }
 
     static JobControl.JobGraphOk graph(Job job) {
@@ -489,6 +484,16 @@ public final class ClusterJob {
     }
 
     /**
+ * Returns the handle with which to inspect, rescale, suspend, save and await the job. Unlike this object, it may be used
+ * from any thread. Its requests fail once this node has shut down.
+ *
+ * @since 0.3.0
+ */
+public JobHandle handle() {
+return handle;
+}
+
+/**
      * Removes a node that will not come back from the job's Raft groups. If it still has work, that is moved to other
      * nodes first. If it was a voter, a spare node is promoted in its place, if there is one. Clients can request the
      * same with <code>{"type":"remove_node","node":"n3"}</code>.

@@ -1,5 +1,6 @@
 package dev.gyre.stream;
 
+import dev.gyre.stream.routes.RouteService;
 import dev.gyre.core.NodeContext;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.lookup.QueryService;
@@ -24,7 +25,7 @@ import java.util.regex.Pattern;
  * jobs.add(refunds, ClusterJob.Settings.workers(1));
  * }</pre>
  *
- * <p>Clients name the job by wrapping their request, in {@code for_job} if it is {@code asked} or {@code job_savepoint},
+ * <p>An HTTP request names the job with the parameter {@code job}. A message is wrapped, in {@code for_job} if it is {@code asked} or {@code job_savepoint},
  * and otherwise in {@code to_job}. A query has a field for the job. Requests about nodes concern all jobs.
  *
  * <pre>
@@ -45,6 +46,7 @@ public final class ClusterJobs {
     private final JobRouter<JobControl> clients;
     private final MembershipAdminService membership;
     private final QueryService queries;
+private final RouteService routes;
 
     private ClusterJobs(NodeContext<?, ?> node, RaftGroups<?> groups) {
         this.groups = groups;
@@ -53,6 +55,7 @@ public final class ClusterJobs {
         this.clients = JobRouter.ofClients(node);
         this.membership = ClusterJob.membership(node, groups);
         this.queries = QueryService.embed(node);
+this.routes = RouteService.embed(node);
     }
 
     /**
@@ -101,14 +104,15 @@ public final class ClusterJobs {
         var launch = new ClusterJob.Launch(job, settings, flags, groupSuffix);
         JobNode jobNode = nodes.add(
                 name, (NodeContext<JobMessage, JobNode.Signal> own) -> launch.createNode(own, groups, membership));
-        clients.add(
+        var graph = ClusterJob.graph(job);
+clients.add(
                 name,
-                (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, ClusterJob.graph(job), () -> 0));
+                (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph, () -> 0));
         if (name.equals(JobRouter.DEFAULT)) {
             queries.addDefault(jobNode.queries());
         } else {
             queries.add(name, jobNode.queries());
         }
-        return new ClusterJob(jobNode, membership);
+        return new ClusterJob(jobNode, membership, routes.add(name, jobNode, graph));
     }
 }

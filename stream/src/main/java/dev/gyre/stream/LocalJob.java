@@ -1,5 +1,11 @@
 package dev.gyre.stream;
 
+import dev.gyre.core.Internal;
+import dev.gyre.stream.routes.MountedJob;
+import dev.gyre.stream.node.StatusRecord;
+import dev.gyre.stream.node.NodeHandle;
+import dev.gyre.stream.handle.JobStatus;
+import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.ServiceFactory;
@@ -20,7 +26,6 @@ import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.local.JobLifecycle;
-import dev.gyre.stream.local.LocalQueries;
 import dev.gyre.stream.local.Milestone;
 import dev.gyre.stream.local.RehearsalLoad;
 import dev.gyre.stream.local.SnapshotCheck;
@@ -81,17 +86,8 @@ import org.slf4j.LoggerFactory;
  *
  * <h2>Requests</h2>
  *
- * <p>The methods that control the job return immediately, with a future that reports the outcome as an {@link Answer}
- * instead of completing exceptionally:
- *
- * <ul>
- * <li>{@link Answer.Done}: the request has been carried out.
- * <li>{@link Answer.Refused}: it is impossible in the job's current state, and nothing was changed.
- * <li>{@link Answer.Failed}: it was aborted or could not be delivered, and will not be completed later. Each method
- *     says what an aborted request leaves behind.
- * <li>{@link Answer.Elsewhere}: the outcome is unknown, because the job was closed in the meantime or did not answer
- *     within about two minutes. The request may still take effect; check the {@link #status}.
- * </ul>
+ * <p>The methods that control the job are those of a {@link JobHandle}. They return immediately, with a future that
+ * reports the outcome as an {@link Answer} instead of completing exceptionally:
  *
  * <pre>{@code
  * Answer answer = running.rescale(4).join();
@@ -100,16 +96,12 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <p>The job carries out one snapshot, rescale or suspension at a time, and queues further requests for these. This
- * class is thread-safe. A job keeps its threads until it is {@linkplain #close closed}, even after it has completed or
- * failed.
+ * <p>This class is thread-safe. A job keeps its threads until it is {@linkplain #close closed}, even after it has completed
+ * or failed.
  */
-public final class LocalJob implements AutoCloseable {
-    /** How long to wait for the workers to start, or for the answer to a request. */
+public final class LocalJob implements JobHandle, AutoCloseable {
+    /** How long to wait for the workers to start. */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
-
-    /** How long to wait for a savepoint, which may have to copy a large state. */
-    private static final Duration SAVEPOINT_TIMEOUT = Duration.ofHours(1);
 
     /**
      * Raft timing for a single voter within one process. Heartbeats are rare, because they only cost an idle job CPU
@@ -120,21 +112,21 @@ public final class LocalJob implements AutoCloseable {
     /** The only voter, and so always the leader. */
     private static final String LEADER = "n0";
 
-    /** Delays the retry of a request. */
-    private static final Executor RETRY_DELAY = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
-
     /** Delays the renewal of a snapshot's lease, which lasts several times as long. */
     private static final Executor LEASE_RENEWAL = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
     private final Job job;
     private final LocalHost host;
-    private final LocalClient<JobMessage> client;
+    
     private final LocalSender<JobMessage> leader;
     private final Optional<DirectorySnapshots> directory;
     private final Function<Executor, SnapshotStore> stores;
     private final JobLifecycle lifecycle;
-    private final LocalQueries queries = new LocalQueries();
-    private final AtomicLong lastRequest = new AtomicLong();
+    
+/** The leader's handle, which exists before the job is returned to its caller. */
+private final CompletableFuture<NodeHandle> handle = new CompletableFuture<>();
+
+    
     private volatile boolean isClosed;
     private volatile @Nullable JobException permanentFailure;
 
@@ -312,7 +304,7 @@ public final class LocalJob implements AutoCloseable {
         var local = settings.data.map(LocalSettings.defaults()::dataIn).orElse(LocalSettings.defaults());
         host = LocalHost.of(settings.maxWorkers, local);
         host.onFailure(failure -> lifecycle.workerStopped(failure.nodeId(), failure.cause()));
-        client = host.client(JobMessage.class);
+        
         leader = host.sender(LEADER, JobMessage.class);
         // Start the leader last: a node that it cannot reach at first is not contacted again for seconds.
         for (var id : host.nodeIds().reversed()) {
@@ -337,7 +329,7 @@ public final class LocalJob implements AutoCloseable {
                         .startingFrom(job.readableSavepoint())
                         .withoutSavepoint(job.missingSavepoint());
                 if (id.equals(LEADER)) {
-                    queries.connect(loop, jobNode.queries());
+                    handle.complete(new NodeHandle(node, jobNode, this::withFailure));
                 }
                 return jobNode;
             };
@@ -598,54 +590,27 @@ public final class LocalJob implements AutoCloseable {
         return Optional.<RuntimeException>ofNullable(permanentFailure).or(lifecycle::transientFailure);
     }
 
-    /**
-     * Triggers a snapshot, in addition to any periodic ones. Records keep flowing while it is taken.
-     *
-     * @return a future of {@link Answer.Done} once the snapshot is committed, or of {@link Answer.Refused} if the job
-     *     is suspended or complete
-     */
-    public CompletableFuture<Answer> snapshot() {
-        return ask(new Request.SnapshotNow(nextId()));
-    }
+    
 
-    /**
-     * Takes a snapshot and copies it into a new folder, as a self-contained <em>savepoint</em> from which
-     * {@link Job#startingFrom} can start another job. The job keeps running, and never deletes the savepoint. If the
-     * job is suspended or complete, its last snapshot is copied.
-     *
-     * <pre>{@code
-     * running.savepoint(savepoint).join();
-     * // …
-     * try (var copy = LocalJob.start(job.startingFrom(savepoint), LocalJob.Settings.workers(4))) {
-     *     copy.await();
-     * }
-     * }</pre>
-     *
-     * @param folder must not exist yet, but its parent must; it must not lie inside the folder of the job's
-     *     {@linkplain Settings#data control log}
-     * @return a future of {@link Answer.Done} once the copy is complete and durable; of {@link Answer.Refused} if the
-     *     folder is unsuitable or another savepoint is being written; or of {@link Answer.Failed} if the snapshot or
-     *     the copy failed, in which case any folder left behind should be deleted. If the copy takes more than an hour,
-     *     the future completes with {@link Answer.Elsewhere}
-     */
-    public CompletableFuture<Answer> savepoint(Path folder) {
-        return savepointAt(folder.toAbsolutePath().toString());
-    }
+    
 
-    /**
-     * Writes a savepoint into a bucket, like {@link #savepoint(Path)}.
-     *
-     * @param location a prefix that has no objects yet. If it names neither an endpoint nor a region, it is on the
-     *     server of the job's {@linkplain Job#snapshotsIn snapshots}
-     */
-    public CompletableFuture<Answer> savepoint(SnapshotLocation location) {
-        return savepointAt(location.toString());
-    }
+    
 
-    private CompletableFuture<Answer> savepointAt(String place) {
-        return client.call(LEADER, new JobMessage.JobSavepoint(place), SAVEPOINT_TIMEOUT)
-                .thenApply(outcome -> answer(nextId(), outcome, false));
-    }
+@Override
+public CompletableFuture<Answer> savepoint(Path folder) {
+return handle.join().savepoint(folder);
+}
+
+@Override
+public CompletableFuture<Answer> savepoint(SnapshotLocation location) {
+return handle.join().savepoint(location);
+}
+
+@Override
+public CompletableFuture<Answer> deleteSavepoint(SnapshotLocation location) {
+return handle.join().deleteSavepoint(location);
+}
+
 
     /**
      * Reports what another version of this job would keep, migrate, drop or refuse if it resumed from the last committed
@@ -705,61 +670,50 @@ public final class LocalJob implements AutoCloseable {
         });
     }
 
-    /**
-     * Changes the number of workers without restarting the job. Key groups and source partitions migrate to their new
-     * workers while records flow, and keys that do not move are not paused. The job keeps as many of its current
-     * workers as it can.
-     *
-     * @param workers the new number, from 1 to {@link Settings#maxWorkers}, and at most the number of key groups
-     * @return a future of {@link Answer.Done} once all state has moved; of {@link Answer.Refused} if the number is out
-     *     of range or the job is suspended or complete; or of {@link Answer.Failed} if the rescale was aborted, in
-     *     which case the job recovers from its last snapshot
-     */
-    public CompletableFuture<Answer> rescale(int workers) {
-        return ask(new Request.RescaleTo(nextId(), workers));
-    }
+    
 
-    /**
+    @Override
+public CompletableFuture<Answer> snapshot() {
+return handle.join().snapshot();
+}
+
+@Override
+public CompletableFuture<Answer> suspend() {
+return handle.join().suspend();
+}
+
+@Override
+public CompletableFuture<Answer> resume() {
+return handle.join().resume();
+}
+
+@Override
+public CompletableFuture<Answer> rescale(int workers) {
+return handle.join().rescale(workers);
+}
+
+
+/**
      * Moves the job onto specific workers. Otherwise it behaves like {@link #rescale(int)}.
      *
      * @param workers distinct worker numbers, each from 0 to {@code maxWorkers - 1}
      */
     public CompletableFuture<Answer> rescale(List<Integer> workers) {
-        return ask(new Request.RescaleOnto(nextId(), workers));
-    }
+        return handle.join().ask(id -> new Request.RescaleOnto(id, workers));
+}
+
+@Override
+public CompletableFuture<Answer> rescaleOnto(List<String> nodes) {
+return handle.join().rescaleOnto(nodes);
+}
+
+    
+
+    
 
     /**
-     * Takes a snapshot and pauses the job exactly at it, like Flink's stop-with-savepoint without draining. No record
-     * is read after the snapshot, transactional output up to it is committed, and open windows stay open. Sources and
-     * sinks are closed, and {@link #await()} returns.
-     *
-     * <p>The job stays suspended until {@link #resume} is called. A durable job stays suspended even if it is closed
-     * and started again.
-     *
-     * @return a future of {@link Answer.Done} once the job is suspended, also if it already was, or of
-     *     {@link Answer.Refused} if it is complete
-     */
-    public CompletableFuture<Answer> suspend() {
-        return ask(new Request.Suspend(nextId()));
-    }
-
-    /**
-     * Resumes a suspended job from its snapshot. If the job is complete, it reopens its sources at their final
-     * positions instead, and processes whatever has been added since.
-     *
-     * <p>The job resumes on the number of workers in its settings, even if it was rescaled before it was suspended or
-     * completed. In contrast, a rescale stays in effect when a running job is closed or crashes.
-     *
-     * @return a future of {@link Answer.Done} once the job has been resumed, or of {@link Answer.Refused} if it is
-     *     neither suspended nor complete
-     */
-    public CompletableFuture<Answer> resume() {
-        return ask(new Request.Resume(nextId()));
-    }
-
-    /**
-     * Requests the job's status: its phase, workers, last committed snapshot, and notices such as counts of dropped
-     * records.
+     * Requests a part of the {@linkplain #fetchStatus status}: the phase, the numbers of the workers, the last committed
+ * snapshot, and notices such as counts of dropped records.
      *
      * <pre>{@code
      * if (running.status().join() instanceof Answer.Standing status) {
@@ -770,34 +724,49 @@ public final class LocalJob implements AutoCloseable {
      * @return a future of an {@link Answer.Standing}, or of another answer if the job is closed or does not respond
      */
     public CompletableFuture<Answer> status() {
-        return ask(new Request.Status(nextId()));
-    }
+        return handle.join().ask(Request.Status::new);
+}
 
-    /**
-     * Reads the state of a key from the last committed snapshot. This also works while the job is rescaled, recovers, is
-     * suspended or has completed, until it is closed. The operator need not be {@linkplain Job.Flow#queryable declared
-     * queryable}.
-     *
-     * <pre>{@code
-     * Query<Long> total = Query.of("total", "alice").value(Long.class);
-     * QueryResult<Long> result = running.query(total).join().orThrow();
-     * }</pre>
-     *
-     * @return a future of the result, or of a failed outcome with one of the errors that {@link Query} lists. It never
-     *     completes exceptionally
-     */
-    public <T> CompletableFuture<Outcome<QueryResult<T>>> query(Query<T> query) {
-        return queries.submit(reader -> reader.answer(query));
-    }
+@Override
+public CompletableFuture<Outcome<JobStatus>> fetchStatus() {
+return handle.join().fetchStatus();
+}
 
-    /**
+/** Adds the job's latest failure to a status, because a restart would otherwise go unnoticed. */
+private StatusRecord withFailure(StatusRecord status) {
+return failure().map(failure -> status.withFailure(
+failure instanceof JobException || status.notices().contains(failure.getMessage())
+? String.valueOf(failure.getMessage())
+: "a worker failed, and the job restarted from its last snapshot: " + failure,
+failure instanceof JobException)).orElse(status);
+}
+
+@Override
+public CompletableFuture<Outcome<JobStatus>> whenStopped() {
+return handle.join().whenStopped();
+}
+
+@Override
+public CompletableFuture<Outcome<JobMetrics>> fetchMetrics() {
+return handle.join().fetchMetrics();
+}
+
+    
+
+    @Override
+public <T> CompletableFuture<Outcome<QueryResult<T>>> query(Query<T> query) {
+return handle.join().query(query);
+}
+
+
+/**
      * Answers a query that an untrusted client has sent, as a node of a cluster does: in JSON, and only for operators that
      * are {@linkplain Job.Flow#queryable declared queryable}. The request's job is ignored.
      *
      * @return a future like that of {@link #query(Query)}
      */
     public CompletableFuture<Outcome<QueryMessage.JobQueryOk>> query(QueryMessage.JobQuery request) {
-        return queries.submit(reader -> reader.answer(request));
+        return handle.join().query(request);
     }
 
     /**
@@ -816,42 +785,17 @@ public final class LocalJob implements AutoCloseable {
         return lifecycle.metrics();
     }
 
-    private String nextId() {
-        return "local-" + System.nanoTime() + "-" + lastRequest.incrementAndGet();
-    }
-
-    private CompletableFuture<Answer> ask(Request request) {
-        return ask(request, System.nanoTime() + TIMEOUT.toNanos(), false);
-    }
-
-    /** Sends a request, and retries until it is answered. The job deduplicates requests by their ids. */
-    private CompletableFuture<Answer> ask(Request request, long deadlineNanos, boolean wasUnknown) {
-        return client.call(LEADER, new JobMessage.Asked(request), TIMEOUT).thenCompose(outcome -> {
-            boolean isUnknown = wasUnknown || outcome instanceof Outcome.Unknown;
-            return outcome instanceof Outcome.Ok || isClosed || System.nanoTime() - deadlineNanos >= 0
-                    ? CompletableFuture.completedFuture(answer(request.id(), outcome, isUnknown))
-                    : CompletableFuture.supplyAsync(() -> request, RETRY_DELAY)
-                            .thenCompose(again -> ask(again, deadlineNanos, isUnknown));
-        });
-    }
-
     /**
-     * Converts the outcome of a call to an answer.
-     *
-     * @param isUnknown whether an earlier attempt may have started the request, so that a failure is not definite
-     */
-    private static Answer answer(String request, Outcome<JobMessage> outcome, boolean isUnknown) {
-        return switch (outcome) {
-            case Outcome.Ok<JobMessage>(JobMessage.Answered(var answer)) -> answer;
-            case Outcome.Ok<JobMessage>(var other) ->
-                throw new IllegalStateException("expected an answer, but got " + other);
-            case Outcome.Failed<JobMessage>(var error) when !isUnknown -> new Answer.Failed(request, error.text());
-            case Outcome.Failed<JobMessage> late -> new Answer.Elsewhere(request);
-            case Outcome.Unknown<JobMessage> unknown -> new Answer.Elsewhere(request);
-        };
-    }
+ * Internal. Returns the job as its HTTP routes see it.
+ *
+ * @hidden
+ */
+@Internal
+public MountedJob mounted() {
+return new MountedJob(handle.join(), job::describe, job::toSvg, List.of(""));
+}
 
-    /**
+/**
      * Stops the job without taking a snapshot, and waits for its threads to end. A durable job resumes from its last
      * committed snapshot when it is started again; any other job loses its state. To stop without having to process any
      * record twice, wait for {@link #suspend} first.
@@ -862,7 +806,7 @@ public final class LocalJob implements AutoCloseable {
     public void close() {
         isClosed = true;
         lifecycle.close();
-        queries.close();
+        var unused = handle.thenAccept(NodeHandle::close);
         host.close();
         directory.ifPresent(DirectorySnapshots::close);
     }

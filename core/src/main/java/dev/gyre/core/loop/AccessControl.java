@@ -105,7 +105,8 @@ final class AccessControl {
         if (!hasCustomAuthorizer()) {
             return checkRole(sender, type, required);
         }
-        if (port.authorizer().allows(sender, required, request.get())) {
+        var payload = request.get();
+if (port.authorizer().allows(sender, required, payload instanceof Alias alias ? alias.standsFor() : payload)) {
             return null;
         }
         var byRole = checkRole(sender, type, required);

@@ -1,12 +1,24 @@
 package dev.gyre.maelstrom.cli;
 
+import java.util.function.ToIntFunction;
+import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.stream.query.QueryMessage;
+import dev.gyre.stream.node.NodeHandle;
+import dev.gyre.stream.node.StatusRecord;
+import dev.gyre.stream.routes.RouteReply;
+import dev.gyre.stream.routes.Replies;
+import dev.gyre.stream.routes.RemoteJob;
+import dev.gyre.stream.routes.JobRoute;
+import dev.gyre.stream.http.JobClient;
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.Outcome;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.security.ClientCredentials;
-import dev.gyre.maelstrom.cli.JobClient.NoAnswer;
-import dev.gyre.maelstrom.cli.JobClient.Response;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.control.Answer;
@@ -129,7 +141,7 @@ public final class JobCommand {
         commandLine.setParameterExceptionHandler((e, all) -> usage(explain(e)));
         commandLine.setExecutionExceptionHandler((e, command, parsed) -> switch (e) {
             case UsageError error -> usage(error.getMessage());
-            case NoAnswer none -> failed(none.getMessage());
+            case RpcError error -> failed(error.text() + hint(error.code()));
             default -> failed("internal error: " + e);
         });
         try {
@@ -150,7 +162,14 @@ public final class JobCommand {
         return "Unknown option: '" + flag + "'." + SpellingSuggestions.didYouMean(flag, known) + FlagParsers.seeHelp(e);
     }
 
-    private int usage(@Nullable String problem) {
+    private static String hint(ErrorCode code) {
+if (code.equals(ErrorCode.UNAUTHENTICATED)) {
+return " (see --token-file, " + ClientCredentials.TOKEN_VARIABLE + " and --tls-cert in job --help)";
+}
+return code.equals(ErrorCode.NODE_NOT_FOUND) ? " (see --at and " + ENVIRONMENT + " in job --help)" : "";
+}
+
+private int usage(@Nullable String problem) {
         console.note("job: " + problem);
         return USAGE;
     }
@@ -164,16 +183,32 @@ public final class JobCommand {
             name = "status",
             description = "Shows the phase of the job and its workers.",
             mixinStandardHelpOptions = true)
-    int status() throws NoAnswer, InterruptedException {
-        return ask("GET", "/status", Request.Status::new);
-    }
+    int status() {
+        return print(request(client(), JobRoute.get("/status")), reply -> table(Replies.status(reply).orThrow()));
+}
+
+@Command(
+name = "await",
+description = "Waits until the job has completed, is suspended or has failed, and shows its status. The exit code is 0 only if it has completed.",
+mixinStandardHelpOptions = true)
+int await() {
+var client = client();
+while (true) {
+var reply = request(client, JobRoute.get("/await"));
+var status = Replies.status(reply).orThrow();
+if (status.hasStopped()) {
+print(reply, last -> table(status));
+return status.phase() == JobPhase.COMPLETE ? DONE : failed(status.failure().orElse("the job is suspended"));
+}
+}
+}
 
     @Command(
             name = "snapshot",
             description = "Takes a snapshot. Returns when it is committed.",
             mixinStandardHelpOptions = true)
-    int snapshot() throws NoAnswer, InterruptedException {
-        return ask("POST", "/snapshot", Request.SnapshotNow::new);
+    int snapshot() {
+        return change(JobRoute.post("/snapshot"));
     }
 
     @Command(
@@ -184,12 +219,18 @@ public final class JobCommand {
     int savepoint(
             @Parameters(
                             paramLabel = "FOLDER",
-                            description = "The folder to create, on the machine that serves the request.")
-                    Path folder)
-            throws NoAnswer, InterruptedException {
-        var client = client();
-        return print(client, client.askSavepoint(folder.toAbsolutePath().toString()));
-    }
+                            description = "The folder to create, on the machine that serves the request, or an s3:// URL.") String folder) {
+return change(JobRoute.post("/savepoint").with("folder", place(folder)));
+}
+
+@Command(name = "delete-savepoint", description = "Deletes a savepoint, and nothing else in its folder.", mixinStandardHelpOptions = true)
+int deleteSavepoint(@Parameters(paramLabel = "FOLDER", description = "Its folder, on the machine that serves the request, or its s3:// URL.") String folder) {
+return change(JobRoute.post("/delete-savepoint").with("folder", place(folder)));
+}
+
+private static String place(String folder) {
+return SnapshotLocation.isUrl(folder) ? folder : Path.of(folder).toAbsolutePath().toString();
+}
 
     @Command(
             name = "rescale",
@@ -202,28 +243,29 @@ public final class JobCommand {
                             names = "--onto",
                             paramLabel = "WORKER",
                             split = ",",
-                            description = "The worker numbers to run on, for example --onto 0,2.")
-                    @Nullable List<Integer> onto)
-            throws NoAnswer, InterruptedException {
+                            description = "The worker numbers or the nodes to run on, for example --onto 0,2 or --onto n0,n2.") @Nullable List<String> onto) {
         if ((workers == null) == (onto == null)) {
             throw new UsageError("rescale needs either a number of workers (job rescale 4) or a list of workers (job"
                     + " rescale --onto 0,2)");
         }
         if (onto != null) {
-            return ask("POST", "/rescale?onto=" + joined(onto, ","), id -> new Request.RescaleOnto(id, onto));
+            long numbers = onto.stream().filter(worker -> worker.matches("-?\\d+")).count();
+if (numbers > 0 && numbers < onto.size()) {
+throw new UsageError("--onto takes either worker numbers or the names of nodes, but was " + String.join(",", onto));
+}
+return change(JobRoute.post("/rescale").with(numbers > 0 ? "onto" : "nodes", onto));
         }
         if (workers == null || workers < 1) {
             throw new UsageError("rescale " + workers + ": the number of workers must be at least 1");
         }
-        int count = workers;
-        return ask("POST", "/rescale?workers=" + count, id -> new Request.RescaleTo(id, count));
+        return change(JobRoute.post("/rescale").with("workers", workers));
     }
 
     @Command(
             name = "nodes",
             description = "Shows the voters and spares of each Raft group of a cluster.",
             mixinStandardHelpOptions = true)
-    int nodes() throws NoAnswer, InterruptedException {
+    int nodes() {
         return askCluster(
                 Json.body("list_nodes"),
                 reply -> reply.path("groups")
@@ -242,8 +284,7 @@ public final class JobCommand {
                             arity = "0..1",
                             paramLabel = "HOST:PORT",
                             description = "Its address. Not needed if it has the node of --at among its peers.")
-                    @Nullable String address)
-            throws NoAnswer, InterruptedException {
+                    @Nullable String address) {
         var message = Json.body("add_node").put("node", node);
         return askCluster(
                 address == null ? message : message.put("address", address),
@@ -254,25 +295,24 @@ public final class JobCommand {
             name = "remove-node",
             description = "Moves the work off a node, and removes it from a cluster.",
             mixinStandardHelpOptions = true)
-    int removeNode(@Parameters(paramLabel = "ID", description = "The id of the node.") String node)
-            throws NoAnswer, InterruptedException {
+    int removeNode(@Parameters(paramLabel = "ID", description = "The id of the node.") String node) {
         return askCluster(
                 Json.body("remove_node").put("node", node), reply -> console.print("done: " + node + " is removed"));
     }
 
-    private int askCluster(ObjectNode message, Consumer<JsonNode> printer) throws NoAnswer, InterruptedException {
-        var client = client();
-        var reply = client.askCluster(message);
-        if (!reply.isOk()) {
-            return print(client, reply);
-        }
-        if (isJson) {
-            console.print(reply.body().strip());
-        } else {
-            printer.accept(JobClient.parsed(reply.body()));
-        }
-        return DONE;
-    }
+private int askCluster(ObjectNode message, Consumer<JsonNode> printer) {
+var outcome = client().askCluster(message, NodeHandle.TIMEOUT).join();
+if (isJson) {
+console.print(switch (outcome) {
+case Outcome.Ok<JsonNode>(var reply) -> reply.toString();
+case Outcome.Failed<JsonNode>(var error) -> RouteReply.problem(error).body().strip();
+case Outcome.Unknown<JsonNode>(var error) -> RouteReply.problem(error).body().strip();
+});
+return outcome instanceof Outcome.Ok ? DONE : FAILED;
+}
+printer.accept(outcome.orThrow());
+return DONE;
+}
 
     private static String names(JsonNode array) {
         var names = new ArrayList<String>();
@@ -284,37 +324,32 @@ public final class JobCommand {
             name = "suspend",
             description = "Takes a snapshot and suspends the job. Returns when the job is suspended.",
             mixinStandardHelpOptions = true)
-    int suspend() throws NoAnswer, InterruptedException {
-        return ask("POST", "/suspend", Request.Suspend::new);
+    int suspend() {
+        return change(JobRoute.post("/suspend"));
     }
 
     @Command(
             name = "resume",
             description = "Resumes a suspended job, or lets a completed job read input that has arrived since.",
             mixinStandardHelpOptions = true)
-    int resume() throws NoAnswer, InterruptedException {
-        return ask("POST", "/resume", Request.Resume::new);
+    int resume() {
+        return change(JobRoute.post("/resume"));
     }
 
     @Command(
             name = "graph",
             description = "Shows the stages of the job, and the keys by which records are partitioned.",
             mixinStandardHelpOptions = true)
-    int graph(@Option(names = "--svg", description = "Print an SVG drawing instead.") boolean isDrawing)
-            throws NoAnswer, InterruptedException {
+    int graph(@Option(names = "--svg", description = "Print an SVG drawing instead.") boolean isDrawing) {
         if (isJson) {
             throw new UsageError("graph does not support --json; it prints text, or SVG with --svg");
         }
-        var client = client();
-        var reply = client.askGraph(isDrawing);
-        if (reply.isOk()) {
-            console.print(reply.body().stripTrailing());
-            return DONE;
-        }
-        return print(client, reply);
-    }
+        var reply = request(client(), JobRoute.get(isDrawing ? "/graph.svg" : "/graph"));
+console.print(Replies.text(reply).orThrow().stripTrailing());
+return DONE;
+}
 
-    @Command(
+@Command(
             name = "query",
             description =
                     "Shows the state of a key, or of a range of keys, in the last committed snapshot. The program must have declared the"
@@ -344,11 +379,9 @@ public final class JobCommand {
                     @Nullable String state,
             @Option(names = "--entry", paramLabel = "KEY", description = "Show only this entry of a map state.")
                     @Nullable String entry,
-            @Mixin RangeOptions rangeOptions)
-            throws NoAnswer, InterruptedException {
-        var client = client();
-        JobClient.Reply reply;
-        try {
+            @Mixin RangeOptions rangeOptions) {
+        QueryMessage.JobQuery query;
+try {
             var range = rangeOptions.asKey();
             if (range.isPresent() ? entry != null : stateKey == null) {
                 throw new UsageError("query: name a KEY, or a range such as --limit 20. A range after a KEY selects"
@@ -357,25 +390,19 @@ public final class JobCommand {
             var entries = stateKey == null
                     ? Optional.<String>empty()
                     : Optional.ofNullable(entry).or(() -> range);
-            reply = client.askQuery(
-                    operator, stateKey == null ? range.orElseThrow() : stateKey, Optional.ofNullable(state), entries);
-        } catch (IllegalArgumentException e) {
+            query = new QueryMessage.JobQuery(null, operator, QueryMessage.parseKey(stateKey == null ? range.orElseThrow() : stateKey), state, entries.map(QueryMessage::parseKey).orElse(null));
+} catch (IllegalArgumentException e) {
             throw new UsageError("query: " + e.getMessage());
         }
-        if (!reply.isOk()) {
-            return print(client, reply);
-        }
-        var answer = client.queryAnswer(reply);
-        if (isJson) {
-            console.print(reply.body().strip());
-        } else {
-            line("snapshot", String.valueOf(answer.snapshot()));
-            line(answer.kind(), Objects.toString(answer.value(), "none"));
-        }
-        return DONE;
-    }
+        return print(request(client(), JobRoute.of(query)), reply -> {
+var answer = (QueryMessage.JobQueryOk) Replies.query(reply).orThrow();
+line("snapshot", String.valueOf(answer.snapshot()));
+line(answer.kind(), Objects.toString(answer.value(), "none"));
+return DONE;
+});
+}
 
-    @Command(
+@Command(
             name = "check",
             description = {
                 "Reports what a new program would keep, migrate, drop or refuse if it started from a savepoint.",
@@ -433,13 +460,13 @@ public final class JobCommand {
         return json.toString();
     }
 
-    private JobClient client() {
+    private RemoteJob client() {
         var uri = uri();
         var credentials = credentials();
         if (credentials.sslContext().isPresent() && !"https".equalsIgnoreCase(uri.getScheme())) {
             throw new UsageError("--tls-ca and --tls-cert need an https URL in --at, but the URL is " + uri);
         }
-        return new JobClient(uri, credentials, Optional.ofNullable(jobName));
+        return JobClient.remote(uri, credentials, Optional.ofNullable(jobName));
     }
 
     private ClientCredentials credentials() {
@@ -481,78 +508,56 @@ public final class JobCommand {
         throw new UsageError(from + " must be a URL such as " + DEFAULT_URL + ", but was \"" + given + "\"");
     }
 
-    /**
-     * Sends a request, prints the answer, and returns the exit code.
-     *
-     * @param request creates the equivalent node message from a unique request id
-     */
-    private int ask(String method, String path, Function<String, Request> request)
-            throws NoAnswer, InterruptedException {
-        var client = client();
-        return print(client, client.ask(method, path, request.apply("job-" + UUID.randomUUID())));
-    }
+    private static RouteReply request(RemoteJob client, JobRoute route) {
+return client.request(route).join().orThrow();
+}
 
-    private int print(JobClient client, JobClient.Reply reply) throws NoAnswer {
-        var response = client.decode(reply);
-        if (isJson) {
-            console.print(reply.body().strip());
-            return reply.isOk() ? DONE : FAILED;
-        }
-        if (reply.isUnauthenticated() && response instanceof Response.Rejected(var problem)) {
-            return failed(problem.reason() + " (see --token-file, " + ClientCredentials.TOKEN_VARIABLE
-                    + " and --tls-cert in job --help)");
-        }
-        int code = print(response, client.sources(reply));
-        var status = JobClient.parsed(reply.body());
-        if (status.has("desiredWorkers")) {
-            line("on nodes", names(status.path("workerNodes")));
-            line("desired", status.path("desiredWorkers").asText());
-        }
-        return code;
-    }
+/** Prints a response as JSON or with {@code printer}, and returns the exit code. */
+private int print(RouteReply reply, ToIntFunction<RouteReply> printer) {
+if (!isJson) {
+return printer.applyAsInt(reply);
+}
+console.print(reply.body().strip());
+return reply.status() == RouteReply.OK ? DONE : FAILED;
+}
 
-    private int print(Response response, List<SourceStatus> sources) {
-        return switch (response) {
-            case Response.Rejected(var problem) -> failed(problem.reason());
-            case Response.Answered(Answer.Done done) -> {
-                console.print("done: " + done.detail());
-                yield DONE;
-            }
-            case Response.Answered(Answer.Standing standing) -> {
-                table(standing, sources);
-                yield DONE;
-            }
-            case Response.Answered(Answer.Refused refused) -> failed("refused: " + refused.reason());
-            case Response.Answered(Answer.Failed failed) -> failed("failed: " + failed.reason());
-            case Response.Answered(Answer.Elsewhere elsewhere) ->
-                failed("the request has not been decided yet and may still be carried out; see job status");
-        };
-    }
+private int change(JobRoute route) {
+return print(request(client(), route), reply -> switch (Replies.answer(reply).orThrow()) {
+case Answer.Done done -> {
+console.print("done: " + done.detail());
+yield DONE;
+}
+case Answer.Refused refused -> failed("refused: " + refused.reason());
+case Answer.Failed failed -> failed("failed: " + failed.reason());
+default -> failed("the request has not been decided yet and may still be carried out; see job status");
+});
+}
 
-    private void table(Answer.Standing standing, List<SourceStatus> sources) {
-        var spare = standing.alive().stream()
-                .filter(worker -> !standing.workers().contains(worker))
-                .toList();
-        line("phase", standing.phase().name().toLowerCase(Locale.ROOT));
-        line("workers", numbers(standing.workers()));
-        line("spare", numbers(spare));
-        line("under way", standing.operation().orElse("nothing"));
-        line("snapshot", standing.snapshot().map(String::valueOf).orElse("none"));
-        line("generation", String.valueOf(standing.generation()));
-        line("version", String.valueOf(standing.version()));
-        sources.forEach(source -> line("source", source.toString()));
-        standing.notices().forEach(notice -> line("notice", notice));
-    }
+private int table(StatusRecord status) {
+var spare = status.alive().stream().filter(worker -> !status.workers().contains(worker)).toList();
+line("phase", status.phase().name().toLowerCase(Locale.ROOT));
+line("workers", words(status.workers()));
+line("spare", words(spare));
+line("under way", status.operation().orElse("nothing"));
+line("snapshot", status.snapshot().map(String::valueOf).orElse("none"));
+line("generation", String.valueOf(status.generation()));
+line("version", String.valueOf(status.version()));
+status.sources().forEach(source -> line("source", source.toString()));
+status.notices().forEach(notice -> line("notice", notice));
+status.desiredWorkers().ifPresent(desired -> {
+line("on nodes", words(status.workerNodes()));
+line("desired", String.valueOf(desired));
+});
+return DONE;
+}
 
-    private void line(String name, String value) {
+private void line(String name, String value) {
         console.print(String.format(Locale.ROOT, "%-12s%s", name, value));
     }
 
-    private static String numbers(List<Integer> workers) {
-        return workers.isEmpty() ? "none" : joined(workers, " ");
-    }
+private static String words(List<?> items) {
+return items.isEmpty() ? "none" : items.stream().map(String::valueOf).collect(Collectors.joining(" "));
+}
 
-    private static String joined(List<Integer> numbers, String between) {
-        return numbers.stream().map(String::valueOf).collect(Collectors.joining(between));
-    }
+
 }

@@ -211,7 +211,7 @@ class JobCommandTest {
             rescale 2 --onto 0,1            | rescale needs either a number
             rescale 0                       | rescale 0: the number of workers must be at least 1
             rescale two                     | 'two' is not an int
-            rescale --onto 0,x              | 'x' is not an int
+            rescale --onto 0,x              | --onto takes either worker numbers or the names of nodes, but was 0,x
             rescale 2 3                     | Unmatched argument at index 2: '3'
             status --at localhost:8080      | --at must be a URL such as http://localhost:8080, but was "localhost:8080"
             status --at http://             | --at must be a URL

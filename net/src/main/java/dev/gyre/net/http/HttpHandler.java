@@ -1,5 +1,6 @@
 package dev.gyre.net.http;
 
+import java.time.Duration;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Principal;
 import dev.gyre.core.codec.MalformedLine;
@@ -24,7 +25,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class HttpHandler extends SimpleChannelInboundHandler<Request> {
     /** How long the service may take to reply. */
-    private static final long REPLY_TIMEOUT_SECONDS = 10;
+    static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
 
     private final ClientGateway gateway;
     private final ConnectionLog log;
@@ -63,21 +64,22 @@ final class HttpHandler extends SimpleChannelInboundHandler<Request> {
         slot.renew();
         switch (request.route()) {
             case Route.Reply(var reply) -> respond(context, request, reply.get());
-            case Route.Submit(var principal) -> {
+            case Route.Submit(var principal, var job) -> {
                 isAwaitingService = true;
-                var unused = submit(context, principal, request.body())
-                        .thenAcceptAsync(reply -> respond(context, request, reply), context.executor());
+                var response = job.map(route -> submit(context, principal, route.toMessage(), route.timeout()).thenApplyAsync(JobRequest::unwrap, context.executor()))
+.orElseGet(() -> submit(context, principal, request.body(), REPLY_TIMEOUT));
+var unused = response.thenAcceptAsync(reply -> respond(context, request, reply), context.executor());
                 request.body().capacity(0); // it has been parsed, and the request may stay open for long
             }
         }
     }
 
-    private CompletableFuture<HttpReply> submit(ChannelHandlerContext context, Principal principal, ByteBuf body) {
+    private CompletableFuture<HttpReply> submit(ChannelHandlerContext context, Principal principal, ByteBuf body, Duration limit) {
         var response = new CompletableFuture<HttpReply>();
         long connection = gateway.register(new HttpReplyQueue(gateway.replyBudget(), response::complete));
         Runnable giveUp = () ->
                 response.complete(HttpReply.error(504, ErrorCode.TIMEOUT, gateway.nodeId() + " did not reply in time"));
-        var timeout = context.executor().schedule(giveUp, REPLY_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        var timeout = context.executor().schedule(giveUp, limit.toNanos(), TimeUnit.NANOSECONDS);
         try {
             gateway.submitBody(connection, principal, body, throttle)
                     .ifPresent(refusal -> response.complete(HttpReply.error(503, refusal.code(), refusal.text())));

@@ -1,5 +1,6 @@
 package dev.gyre.net.http;
 
+import dev.gyre.core.page.LivePage;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.Json;
@@ -24,9 +25,6 @@ import java.util.TreeMap;
  * @param headers further headers, beyond those that every response has
  */
 record HttpReply(int status, String type, String body, Map<String, String> headers) {
-    /** The live page may load only what comes from the node, and may not be embedded in another page. */
-    private static final String POLICY = "default-src 'self'; img-src data:; frame-ancestors 'none'";
-
     static HttpReply json(int status, String body) {
         var reply = new HttpReply(status, "application/json", body, Map.of());
         return status == 401 ? reply.withHeader("WWW-Authenticate", "Bearer realm=\"gyre\"") : reply;
@@ -46,7 +44,7 @@ record HttpReply(int status, String type, String body, Map<String, String> heade
                 .set(HttpHeaderNames.CONTENT_LENGTH, bytes.readableBytes())
                 .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
                 .set("X-Content-Type-Options", "nosniff")
-                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, POLICY);
+                .set(HttpHeaderNames.CONTENT_SECURITY_POLICY, LivePage.POLICY);
         headers.forEach(response.headers()::set);
         HttpUtil.setKeepAlive(response, isKeepAlive);
         return response;
@@ -59,12 +57,7 @@ record HttpReply(int status, String type, String body, Map<String, String> heade
     }
 
     /** Returns a text file among the resources of this package. */
-    static HttpReply file(String name, String type) {
-        try (var file = Objects.requireNonNull(HttpReply.class.getResourceAsStream(name), name)) {
-            var text = new String(file.readAllBytes(), StandardCharsets.UTF_8);
-            return new HttpReply(200, type + "; charset=utf-8", text, Map.of());
-        } catch (IOException e) {
-            throw new UncheckedIOException(name + " cannot be read", e);
-        }
-    }
+static HttpReply of(LivePage.File file) {
+return new HttpReply(200, file.type(), file.text(), Map.of());
+}
 }

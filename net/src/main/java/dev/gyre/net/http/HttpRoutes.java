@@ -1,5 +1,8 @@
 package dev.gyre.net.http;
 
+import io.netty.handler.codec.http.HttpUtil;
+import java.util.Optional;
+import dev.gyre.core.page.LivePage;
 import dev.gyre.core.Authorizer;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Principal;
@@ -18,14 +21,8 @@ import java.util.regex.Pattern;
 
 /** Decides how to serve an HTTP request, from its method, target and headers alone. Thread-safe. */
 final class HttpRoutes {
-    /** A target in absolute form or origin form (RFC 9112, section 3.2), with groups for its authority and its path. */
-    private static final Pattern TARGET = Pattern.compile("(?i)(?:https?://([^/?]*))?([^?]*).*", Pattern.DOTALL);
-
-    /** The files of the live page. They hold no data of the node, so anybody may fetch them. */
-    private static final Map<String, HttpReply> PAGE = Map.of(
-            "/", HttpReply.file("page.html", "text/html"),
-            "/page.css", HttpReply.file("page.css", "text/css"),
-            "/page.js", HttpReply.file("page.js", "text/javascript"));
+    /** A target in absolute form or origin form (RFC 9112, section 3.2), with groups for its authority, path and query. */
+    private static final Pattern TARGET = Pattern.compile("(?i)(?:https?://([^/?]*))?([^?]*)\\??(.*)", Pattern.DOTALL);
 
     private static final Set<String> PROBES = Set.of("/health/live", "/health/ready", "/metrics");
 
@@ -36,8 +33,8 @@ final class HttpRoutes {
          */
         record Reply(Supplier<HttpReply> reply) implements Route {}
 
-        /** The body is passed to the service as a request of {@code principal}. */
-        record Submit(Principal principal) implements Route {}
+        /** The body, or else {@code job}, is passed to the service as a request of {@code principal}. */
+record Submit(Principal principal, Optional<JobRequest> job) implements Route {}
     }
 
     private final NodeReport report;
@@ -69,12 +66,18 @@ final class HttpRoutes {
         if (refusal.isPresent()) {
             return reply(HttpReply.error(403, ErrorCode.PERMISSION_DENIED, refusal.get()));
         }
-        if (!PROBES.contains(path) && (isProbePort || !(path.equals("/status") || PAGE.containsKey(path)))) {
+        if (!isProbePort && path.startsWith(JobRequest.PREFIX + "/")) {
+return HttpUtil.isTransferEncodingChunked(request) || HttpUtil.getContentLength(request, 0L) > 0
+? reply(HttpReply.error(413, ErrorCode.MALFORMED_REQUEST, "the routes of a job take no body: pass parameters in the query, as in /job/rescale?workers=4"))
+: submit(client.get(), Optional.of(new JobRequest(request.method().name(), path.substring(JobRequest.PREFIX.length()), target.group(3))));
+}
+var file = LivePage.file(path);
+if (!PROBES.contains(path) && (isProbePort || !(path.equals("/status") || file.isPresent()))) {
             return reply(notFound(path));
         }
         var method = request.method();
         if (method.equals(HttpMethod.POST) && path.equals("/")) {
-            return submit(client.get());
+            return submit(client.get(), Optional.empty());
         }
         if (!method.equals(HttpMethod.GET) && !method.equals(HttpMethod.HEAD)) {
             var allowed = path.equals("/") ? "GET, HEAD, POST" : "GET, HEAD";
@@ -87,13 +90,13 @@ final class HttpRoutes {
             case "/status" -> forReaders(client.get(), path, () -> HttpReply.json(200, report.status()));
             case "/metrics" ->
                 isProbePort ? new Route.Reply(this::metrics) : forReaders(client.get(), path, this::metrics);
-            default -> reply(PAGE.getOrDefault(path, notFound(path)));
+            default -> reply(HttpReply.of(file.orElseThrow()));
         };
     }
 
-    private Route submit(Authentication client) {
+    private Route submit(Authentication client, Optional<JobRequest> job) {
         return client instanceof Authentication.Accepted(var principal) && security.maySubmit(principal)
-                ? new Route.Submit(principal)
+                ? new Route.Submit(principal, job)
                 : reply(unauthenticated(client));
     }
 
@@ -131,7 +134,7 @@ final class HttpRoutes {
     private HttpReply notFound(String path) {
         var routes = isProbePort
                 ? "this port serves only /health/live, /health/ready and /metrics"
-                : "POST the body of a message to /, or GET /, /health/live, /health/ready, /status or /metrics";
+                : "POST the body of a message to /, or GET /, /health/live, /health/ready, /status, /metrics or, for a job, /job/status";
         return HttpReply.error(404, ErrorCode.NOT_SUPPORTED, "there is nothing at " + path + ": " + routes);
     }
 

@@ -92,7 +92,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
             return refused(400, ErrorCode.MALFORMED_REQUEST, "this port accepts only TLS connections: use https://");
         }
         var route = routes.route(head, () -> authenticate(head, channel));
-        if (route instanceof Route.Submit(var principal) && NodeSecurity.isTrusted(principal) && !slot.admitClient()) {
+        if (route instanceof Route.Submit(var principal, var job) && NodeSecurity.isTrusted(principal) && !slot.admitClient()) {
             return refused(
                     503,
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
@@ -116,7 +116,7 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
     }
 
     private static Request append(Request request, ByteBuf content) {
-        if (!(request.route() instanceof Route.Submit(var principal))) {
+        if (!(request.route() instanceof Route.Submit(var principal, var job))) {
             return request;
         }
         int length = request.body().readableBytes() + content.readableBytes();

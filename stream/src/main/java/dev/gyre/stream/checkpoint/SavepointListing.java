@@ -1,5 +1,13 @@
 package dev.gyre.stream.checkpoint;
 
+import java.util.stream.Stream;
+import dev.gyre.stream.control.ClusterIdentity;
+import dev.gyre.core.Storage;
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.RpcError;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.List;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.control.CommittedSnapshot;
@@ -46,4 +54,20 @@ record SavepointListing(int version, int groups, CommittedSnapshot snapshot) {
         }
         return savepoint;
     }
+
+/**
+ * Returns those objects of a place that belong to its savepoint, with the listing last.
+ *
+ * @throws RpcError if the place holds a job, or has no readable listing
+ */
+static List<String> objectsToDelete(List<String> names, Optional<byte[]> listing, String place) {
+try {
+var json = listing.filter(present -> !names.contains(Pointer.NAME))
+.orElseThrow(() -> new IllegalArgumentException(place + " is not a savepoint, or not a complete one"));
+var parts = decode(json, place).snapshot().objects();
+return Stream.concat(names.stream().filter(name -> parts.contains(name) || ClusterIdentity.isFile(name)), Stream.of(NAME)).toList();
+} catch (IllegalArgumentException e) {
+throw new RpcError(ErrorCode.PRECONDITION_FAILED, e.getMessage() + ". Nothing was deleted");
+}
+}
 }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.stream.snapshot.Bucket;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A savepoint that is being written, to a folder or to a bucket. All methods must be called on the node's thread. */
+/** A savepoint that is being written or deleted, in a folder or in a bucket. All methods must be called on the node's thread. */
 public interface SavepointOutput {
     /**
      * Returns the output that a request names. Nothing is created yet.
@@ -78,7 +79,15 @@ public interface SavepointOutput {
     /** Makes the savepoint complete, after all objects have been written. */
     Promise<CommittedSnapshot> complete(int groups, CommittedSnapshot snapshot);
 
-    /** Releases an unfinished object after a failure. */
+    /**
+ * Deletes the objects of the savepoint, and then its listing, so that an interrupted deletion can be repeated.
+ *
+ * @return a promise of whether there was a savepoint. It fails with {@link ErrorCode#PRECONDITION_FAILED} if the place
+ *     holds something else
+ */
+Promise<Boolean> delete();
+
+/** Releases an unfinished object after a failure. */
     default void giveUp() {}
 
     /** A savepoint in a folder. */
@@ -101,7 +110,12 @@ public interface SavepointOutput {
         @Override
         public Promise<CommittedSnapshot> complete(int groups, CommittedSnapshot snapshot) {
             return background.run(() -> folder.complete(groups, snapshot));
-        }
+}
+
+@Override
+public Promise<Boolean> delete() {
+return background.run(folder::delete);
+}
     }
 
     /** A savepoint in a bucket. */
@@ -143,6 +157,19 @@ public interface SavepointOutput {
         }
 
         @Override
+public Promise<Boolean> delete() {
+return store.request(bucket -> {
+var names = bucket.list();
+if (names.isEmpty()) {
+return false;
+}
+var listing = bucket.get(SavepointListing.NAME).map(Bucket.Tagged::bytes);
+SavepointListing.objectsToDelete(names, listing, place()).forEach(bucket::delete);
+return true;
+});
+}
+
+@Override
         public void giveUp() {
             if (writing != null) {
                 writing.giveUp();

@@ -1,5 +1,7 @@
 package dev.gyre.stream.http;
 
+import java.net.URI;
+import dev.gyre.stream.routes.RouteReply;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
 import dev.gyre.core.Authorizer;
@@ -22,17 +24,17 @@ record AccessGuard(Authenticator authenticator, Authorizer authorizer) {
     }
 
     /** Returns the reply that refuses the request, or nothing if the sender may make it. */
-    Optional<HttpReply> refusal(HttpExchange exchange, Authentication sender, Role required) {
+    Optional<RouteReply> refusal(URI target, Authentication sender, Role required) {
         return switch (sender) {
             case Authentication.Rejected(var reason) -> Optional.of(unauthenticated(reason));
             case Authentication.Accepted(var principal) ->
-                authorizer.allows(principal, required, exchange.getRequestURI())
+                authorizer.allows(principal, required, target)
                         ? Optional.empty()
-                        : Optional.of(denial(exchange.getRequestURI().getPath(), principal, required));
+                        : Optional.of(denial(target.getPath(), principal, required));
         };
     }
 
-    private static HttpReply denial(String path, Principal principal, Role required) {
+    private static RouteReply denial(String path, Principal principal, Role required) {
         if (principal.equals(new Principal.Anonymous(false))) {
             return unauthenticated(path + " requires authentication: present a token or a client certificate");
         }
@@ -40,11 +42,11 @@ record AccessGuard(Authenticator authenticator, Authorizer authorizer) {
                 ? path + " requires the " + nameOf(required) + " role, but client \"" + name + "\" has the "
                         + nameOf(role) + " role"
                 : "the server's authorizer does not allow \"" + principal.name() + "\" this request to " + path;
-        return HttpReply.problem(HttpReply.FORBIDDEN, reason);
+        return RouteReply.problem(RouteReply.FORBIDDEN, reason);
     }
 
-    private static HttpReply unauthenticated(String reason) {
-        return HttpReply.problem(HttpReply.UNAUTHORIZED, reason, Map.of("WWW-Authenticate", "Bearer"));
+    private static RouteReply unauthenticated(String reason) {
+        return RouteReply.problem(RouteReply.UNAUTHORIZED, reason).withHeader("WWW-Authenticate", "Bearer");
     }
 
     private static String nameOf(Role role) {

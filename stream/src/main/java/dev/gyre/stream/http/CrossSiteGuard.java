@@ -1,5 +1,6 @@
 package dev.gyre.stream.http;
 
+import dev.gyre.stream.routes.RouteReply;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
@@ -35,13 +36,13 @@ final class CrossSiteGuard {
     }
 
     /** Returns the reply that refuses a request, or nothing if it may be served. */
-    Optional<HttpReply> refusal(HttpExchange exchange, boolean isAuthenticated) {
+    Optional<RouteReply> refusal(HttpExchange exchange, boolean isAuthenticated) {
         boolean isTls = exchange instanceof HttpsExchange;
         var hosts = all(exchange.getRequestHeaders(), "Host");
         var local = exchange.getLocalAddress();
         if (hosts.size() != 1 || !(isTls || isAuthenticated || isOwn(hosts.getFirst(), local.getAddress()))) {
-            return Optional.of(HttpReply.problem(
-                    HttpReply.FORBIDDEN,
+            return Optional.of(RouteReply.problem(
+                    RouteReply.FORBIDDEN,
                     "the request is for the host " + hosts + ", but this server is "
                             + local.getAddress().getHostAddress()
                             + ": use that address, or localhost on the same machine"));
@@ -52,8 +53,8 @@ final class CrossSiteGuard {
         var own = (isTls ? "https://" : "http://") + hosts.getFirst();
         for (var origin : all(exchange.getRequestHeaders(), "Origin")) {
             if (!origin.equalsIgnoreCase(own)) {
-                return Optional.of(HttpReply.problem(
-                        HttpReply.FORBIDDEN,
+                return Optional.of(RouteReply.problem(
+                        RouteReply.FORBIDDEN,
                         "the request comes from a page of " + origin + ", which may not change this job: send it from "
                                 + own + ", or without a browser"));
             }

@@ -30,43 +30,10 @@ import org.slf4j.LoggerFactory;
  * }
  * }</pre>
  *
- * <table>
- * <caption>Endpoints</caption>
- * <tr><th>Request<th>Role<th>Effect
- * <tr><td>{@code GET /status}<td>read<td>returns the {@linkplain LocalJob#status status}, with the
- * {@linkplain LocalJob#sources throughput and lag of the sources} in the field {@code sources}
- * <tr><td>{@code GET /metrics}<td>read<td>returns the {@linkplain LocalJob#metrics metrics} in the text format of Prometheus
- * <tr><td>{@code GET /metrics.json}<td>read<td>returns them as JSON
- * <tr><td>{@code GET /metrics.svg}<td>read<td>returns the graph with the metrics on it
- * <tr><td>{@code GET /graph}, {@code GET /graph.svg}<td>read<td>returns the job's graph as text or as SVG
- * <tr><td>{@code GET /query?operator=total&key=alice}<td>read<td>returns the committed state of a key, if the operator is
- * {@linkplain dev.gyre.stream.Job.Flow#queryable queryable}; {@code state} and {@code entry} select a part of it
- * <tr><td>{@code POST /snapshot}<td>admin<td>{@linkplain LocalJob#snapshot takes a snapshot}
- * <tr><td>{@code POST /rescale?workers=4}<td>admin<td>{@linkplain LocalJob#rescale(int) changes the number of workers}
- * <tr><td>{@code POST /rescale?onto=0,2,5}<td>admin<td>moves the job onto the given workers
- * <tr><td>{@code POST /suspend}<td>admin<td>{@linkplain LocalJob#suspend suspends the job} at a snapshot
- * <tr><td>{@code POST /resume}<td>admin<td>{@linkplain LocalJob#resume resumes the job}
- * <tr><td>{@code POST /savepoint?folder=/new}<td>admin<td>{@linkplain LocalJob#savepoint writes a savepoint} to an
- * absolute path on the server
- * <tr><td>{@code GET /}<td>none<td>returns the live page, which asks for a token if it needs one
- * </table>
- *
- * <p>A {@code POST} is answered when the operation has finished. Except for the metrics, the graph, queries and the page, the
- * response is an {@link dev.gyre.stream.control.Answer} or a {@link Problem} as JSON.
- *
- * <table>
- * <caption>Status codes</caption>
- * <tr><th>Code<th>Meaning
- * <tr><td>200<td>the request has been carried out
- * <tr><td>400, 404, 405, 413<td>invalid parameters, unknown path, wrong method, or a request with a body
- * <tr><td>401<td>missing or invalid credentials
- * <tr><td>403<td>insufficient role, or a request from another site or for another host
- * <tr><td>409<td>impossible in the job's current state
- * <tr><td>412<td>the answer to a query is too large, or has no JSON form
- * <tr><td>500<td>started, but failed
- * <tr><td>503<td>16 other requests are already waiting for the job, or a query cannot be answered at the moment
- * <tr><td>504<td>no outcome within the timeout; the request may still be carried out
- * </table>
+ * <p>The server has the same routes below {@code /job} as a node of a cluster, and also serves them without that prefix:
+ * {@code GET /status}, {@code POST /rescale?workers=4}, {@code GET /metrics} and so on. {@code docs/reference/jobs.md} lists
+ * them with their roles and status codes. A {@code POST} is answered when the operation has finished. A program uses them
+ * through a {@link JobClient}.
  *
  * <p>The server listens on the loopback address unless it is given another. By default it has neither encryption nor
  * authentication, so anybody who can reach it may control the job. {@link JobServerOptions} configures both.
@@ -109,7 +76,7 @@ public final class JobServer implements AutoCloseable {
         bound = http.getAddress();
         hostName = bound.getAddress().isAnyLocalAddress() ? "localhost" : address.getHostString();
         var access = new AccessGuard(authenticator, options.authorizer);
-        var routes = new Routes(running, new CrossSiteGuard(address.getHostString()), access, options.timeout);
+        var routes = new RequestHandler(running, new CrossSiteGuard(address.getHostString()), access, options.timeout);
         http.createContext("/", exchange -> {
             threads.received();
             routes.handle(exchange);

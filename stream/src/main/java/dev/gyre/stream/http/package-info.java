@@ -1,7 +1,7 @@
 /**
- * An HTTP interface for inspecting and controlling a running {@link dev.gyre.stream.LocalJob}.
- * {@link dev.gyre.stream.http.JobServer} lists the endpoints, and {@link dev.gyre.stream.http.JobServerOptions}
- * configures TLS and authentication.
+ * The control of jobs over HTTP. {@link dev.gyre.stream.http.JobServer} serves a running {@link dev.gyre.stream.LocalJob},
+ * with the TLS and authentication of {@link dev.gyre.stream.http.JobServerOptions}.
+ * {@link dev.gyre.stream.http.JobClient} connects to such a server, or to a node of a cluster.
  *
  * <pre>{@code
  * try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).upTo(4));

@@ -136,10 +136,7 @@ public final class StateQueries {
         this.cache = new GroupCache<>(Math.min(memoryBytes / HEAP_PER_CACHE, MAX_CACHE_BYTES));
     }
 
-    /** Returns the outcome of a query that exceeds {@link #MAX_PENDING}. */
-    public static <T> Outcome<T> overloaded() {
-        return new Outcome.Failed<>(Errors.unavailable(MAX_PENDING + " queries are already in progress: retry later"));
-    }
+    
 
     /** Answers a query of the application that runs the job, which may read any operator. */
     public <T> Promise<QueryResult<T>> answer(Query<T> query) {
@@ -178,7 +175,7 @@ public final class StateQueries {
 
     private <R> Promise<R> start(Callable<Lookup<R>> checking) {
         if (pending == MAX_PENDING) {
-            return Promise.of(overloaded());
+            return failed(Errors.unavailable(MAX_PENDING + " queries are already in progress: retry later"));
         }
         pending++;
         var answer = after(

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
 
 /**
  * The service that answers {@link JobControl} messages. It only translates: requests are carried out by
- * {@link JobNode#ask}, like those of {@code LocalJob} and its HTTP server.
+ * {@link JobNode#ask}, like those of a {@link NodeHandle}.
  */
 public final class JobConsole implements Service<JobControl, Void> {
     private final NodeContext<JobControl, Void> node;
@@ -48,10 +48,10 @@ public final class JobConsole implements Service<JobControl, Void> {
                 case JobControl.Rescale(int workers) ->
                     submit(new Request.RescaleTo(nextId(), workers), new JobControl.RescaleOk(), message);
                 case JobControl.RescaleOnto(var nodes) ->
-                    submit(new Request.RescaleOnto(nextId(), numbers(nodes)), new JobControl.RescaleOk(), message);
+                    submit(new Request.RescaleOnto(nextId(), job.numbersOf(nodes).orThrow()), new JobControl.RescaleOk(), message);
                 case JobControl.ResumeJob() ->
                     submit(new Request.Resume(nextId()), new JobControl.ResumeJobOk(), message);
-                case JobControl.JobStatus() -> replyWithStatus(message);
+                case JobControl.JobStatus() -> network.reply(message, reply(StatusRecord.of(job)));
                 case JobControl.JobGraph() -> network.reply(message, graph);
                 case JobControl.JobMetrics(var withGraph) -> {
                     var metrics = job.metrics();
@@ -95,53 +95,11 @@ public final class JobConsole implements Service<JobControl, Void> {
         }
     }
 
-    private void replyWithStatus(Message<JobControl> message) {
-        job.ask(new Request.Status(nextId())).whenDone(outcome -> {
-            if (!(outcome.orThrow() instanceof Answer.Standing standing)) {
-                throw new RpcError(
-                        ErrorCode.TEMPORARILY_UNAVAILABLE, "this node cannot determine the job's status: " + outcome);
-            }
-            var status = new JobControl.JobStatusOk(
-                    standing.phase().name().toLowerCase(Locale.ROOT),
-                    job.leader().orElse(null),
-                    names(standing.workers()),
-                    names(standing.alive()),
-                    standing.generation(),
-                    standing.version(),
-                    standing.snapshot().orElse(null),
-                    records.getAsLong(),
-                    standing.notices(),
-                    job.sources(),
-                    job.state()
-                            .desiredWorkers()
-                            .filter(desired -> job.hasQuorum())
-                            .orElse(null),
-                    standing.operation().orElse(null),
-                    job.hasQuorum()
-                            && job.state()
-                                    .operation()
-                                    .filter(Operation.Rescaling.class::isInstance)
-                                    .isPresent(),
-                    job.hasQuorum(),
-                    job.hasQuorum() ? ProgramStatus.all(job.state()) : List.of());
-            node.network().reply(message, status);
-        });
-    }
+private JobControl.JobStatusOk reply(StatusRecord status) {
+return new JobControl.JobStatusOk(status.phase().name().toLowerCase(Locale.ROOT), status.leader().orElse(null), status.workerNodes(), status.aliveNodes(), status.generation(), status.version(), status.snapshot().orElse(null), records.getAsLong(), status.notices(), status.sources(), status.desiredWorkers().orElse(null), status.operation().orElse(null), status.isRescaling(), status.hasQuorum(), status.programs());
+}
 
-    private List<String> names(List<Integer> workers) {
-        return workers.stream().map(job::nameOf).toList();
-    }
 
-    private List<Integer> numbers(List<String> names) {
-        var nodes = job.state().nodes();
-        for (var name : names) {
-            if (!nodes.contains(name)) {
-                throw new RpcError(
-                        job.hasQuorum() ? ErrorCode.NODE_NOT_FOUND : ErrorCode.TEMPORARILY_UNAVAILABLE,
-                        name + " is not a node of this job as " + node.nodeId()
-                                + " knows it: add it with add_node, or specify some of " + nodes);
-            }
-        }
-        return names.stream().map(nodes::indexOf).distinct().toList();
-    }
+
+
 }

@@ -1,5 +1,9 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.stream.control.CommittedSnapshot;
+import java.util.function.LongSupplier;
+import dev.gyre.stream.node.Diagnosis.SnapshotEvent;
+import dev.gyre.stream.node.Diagnosis.Failure;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.SnapshotPart;
@@ -12,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 final class JobHistory {
     private final String job;
     private final ControlState state;
+private final LongSupplier wallClockNanos;
+private final JobEvents events = new JobEvents();
     private long recoveries;
     private long rescales;
     private long committed;
@@ -26,7 +32,8 @@ final class JobHistory {
     private Optional<Long> lastDurationNanos = Optional.empty();
     private long lastCommitNanos;
 
-    JobHistory(String job, ControlState state, long startNanos) {
+    JobHistory(String job, ControlState state, long startNanos, LongSupplier wallClockNanos) {
+this.wallClockNanos = wallClockNanos;
         this.job = job;
         this.state = state;
         this.lastCommitNanos = startNanos;
@@ -45,25 +52,50 @@ final class JobHistory {
                 begunNanos = Optional.of(nowNanos);
                 isSnapshotForUpgrade = begun.operation().isForUpgrade();
             }
-            case Decision.SnapshotAborted failed -> aborted++;
+            case Decision.SnapshotAborted(var generation, var snapshot, var reason) -> {
+aborted++;
+ended(snapshot, nowNanos, Optional.empty(), Optional.of(reason));
+}
+case Decision.GenerationBroken(var generation, var reason) when !isStartPlanned -> failed(generation, reason);
+case Decision.RescaleAborted rescale -> failed(rescale.generation(), "a rescale was aborted: " + rescale.reason());
             case Decision.SnapshotCommitted snapshot -> {
                 committed++;
                 isStartPlanned = isSnapshotForUpgrade;
                 lastCommitNanos = nowNanos;
                 lastDurationNanos = begunNanos.map(begun -> nowNanos - begun);
+ended(snapshot.snapshot().snapshot(), nowNanos, Optional.of(bytesOf(snapshot.snapshot())), Optional.empty());
             }
             default -> {}
         }
     }
 
-    JobSummary summary(Optional<Recommendation> recommendation, long nowNanos) {
+    private void ended(long snapshot, long nowNanos, Optional<Long> bytes, Optional<String> abortedBecause) {
+var duration = begunNanos.map(begun -> TimeUnit.NANOSECONDS.toMillis(nowNanos - begun));
+events.add(new SnapshotEvent(epochMillis(), snapshot, duration, bytes, abortedBecause));
+}
+
+private void failed(long generation, String reason) {
+events.add(new Failure(epochMillis(), generation, Optional.empty(), reason, Optional.empty()));
+}
+
+private long epochMillis() {
+return TimeUnit.NANOSECONDS.toMillis(wallClockNanos.getAsLong());
+}
+
+private static long bytesOf(CommittedSnapshot snapshot) {
+return snapshot.parts().stream().mapToLong(SnapshotPart::bytes).sum();
+}
+
+JobEvents events() {
+return events;
+}
+
+JobSummary summary(Optional<Recommendation> recommendation, long nowNanos) {
         var snapshots = new SnapshotMetrics(
                 committed,
                 aborted,
                 state.lastCommitted()
-                        .map(last -> last.parts().stream()
-                                .mapToLong(SnapshotPart::bytes)
-                                .sum()),
+                        .map(JobHistory::bytesOf),
                 lastDurationNanos.map(TimeUnit.NANOSECONDS::toMillis),
                 TimeUnit.NANOSECONDS.toMillis(nowNanos - lastCommitNanos));
         return new JobSummary(

@@ -57,7 +57,7 @@ final class JobMonitor {
         this.sharesBoard = settings.startsTogether();
         this.board = settings.watcher().metricsBoard();
         this.worker = new WorkerMonitor(node, settings.plan(), this::measured);
-        this.history = new JobHistory(job, state, node.nowNanos());
+        this.history = new JobHistory(job, state, node.nowNanos(), node::wallClockNanos);
         this.meters = new JobMeters(node.monitoring(), job);
         this.leadersLifetimeNanos = 2 * settings.control().heartbeatTimeout().toNanos();
         this.publishedNanos = node.nowNanos() - WorkerMonitor.INTERVAL_NANOS;
@@ -97,7 +97,10 @@ final class JobMonitor {
 
     private void publish() {
         publishedNanos = node.nowNanos();
-        share();
+share();
+if (!sharesBoard || isLeader.getAsBoolean()) {
+clues().failures().forEach(history.events()::add);
+}
         if (!sharesBoard) { // the nodes of one process have no meters of their own
             var own = worker.latest();
             meters.update(summary().with(own.sources(), own.measurements().orElse(Measurements.NONE)));
@@ -173,4 +176,20 @@ final class JobMonitor {
         var report = sources();
         return summary().with(report.sources(), report.measurements().orElseGet(board::measurements));
     }
+
+/** Returns the metrics if they are on a board that any thread may read. */
+Optional<JobMetrics> sharedMetrics() {
+return sharesBoard ? board.metrics() : Optional.empty();
+}
+
+/** Returns the recent history, and the clues of all workers. A node that is cut off knows only its own worker. */
+Diagnosis diagnosis() {
+var clues = clues();
+clues.failures().forEach(history.events()::add);
+return history.events().with(clues);
+}
+
+private Clues clues() {
+return sources().measurements().map(sum -> sum.clues().orElse(Clues.NONE)).orElseGet(board::clues);
+}
 }

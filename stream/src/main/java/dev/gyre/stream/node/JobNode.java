@@ -1,5 +1,6 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.core.health.Health;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Farewell;
@@ -95,6 +96,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final Drains drains;
     private final NodeHealth health;
     private final SnapshotWatch snapshotWatch;
+private final StopWaiters stopWaiters;
     private Optional<String> leader = Optional.empty();
     private boolean isReadPending;
     private boolean isRefused;
@@ -209,13 +211,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.leaderWatch = new LeaderWatch(
                 node::nowNanos, settings.timing(), settings.control().heartbeatTimeout());
         this.drains = new Drains(state, this::sendObservation);
-        this.snapshotWatch = new SnapshotWatch(
-                state,
-                settings.control(),
-                stores::pollWriting,
+        this.snapshotWatch = new SnapshotWatch(settings.plan().manifest().job(), state, settings.control(), Health.of(node).addGroup(group + "/snapshots"), stores::pollWriting, monitor.worker()::progressTowards,
                 observation -> sendObservation(workerId(), observation));
         this.health = new NodeHealth(node, group, state, supervisor, leaderWatch);
-        if (!settings.startsTogether()) {
+        this.stopWaiters = new StopWaiters(() -> hasQuorum() && (state.phase() == JobPhase.SUSPENDED || state.phase() == JobPhase.COMPLETE));
+if (!settings.startsTogether()) {
             health.update();
             groups.beforeShutdown(new DrainTask(flags.drainTimeout()));
         }
@@ -282,7 +282,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
 
     /** Returns whether this node has caught up with a leader, and has not lost touch with the majority since. */
     boolean hasQuorum() {
-        return health.isolation().isEmpty();
+        return settings.startsTogether() || health.isolation().isEmpty();
     }
 
     @Override
@@ -301,6 +301,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 snapshotWatch.tick(node.nowNanos());
                 autoscaler.ifPresent(driver -> driver.tick(isLeader() && supervisor.hasBegun()));
                 savepoints.renewLease();
+stopWaiters.update(node.nowNanos());
                 if (!settings.startsTogether()) {
                     drains.repeat(leaderWatch.hasQuorum());
                     health.update();
@@ -405,7 +406,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      */
     public Promise<Answer> ask(Request request) {
         if (request instanceof Request.Status) {
-            return Promise.of(new Outcome.Ok<>(status(request)));
+            return Promise.of(new Outcome.Ok<>(standing(request.id())));
         }
         var promise = requests.add(request, node.nowNanos());
         retryRequests();
@@ -425,24 +426,25 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                         .map(last -> new StateQueries.Snapshot(last, parts.storeToRestoreFrom(state, node))));
     }
 
-    private Answer status(Request request) {
-        watchLeader();
-        var isolation = health.isolation().filter(notice -> !settings.startsTogether());
-        if (isolation.isPresent()) {
-            return isolatedStatus(request.id(), isolation.get());
-        }
-        var output = coordinator.step(new ControlInput.Requested(request), node.nowNanos());
-        carryOut(output);
-        return output.answers().stream()
-                .filter(answer ->
-                        answer instanceof Answer.Standing && answer.request().equals(request.id()))
-                .findFirst()
-                .map(answer -> answer instanceof Answer.Standing standing ? standing.with(notices()) : answer)
-                .orElseThrow();
-    }
+/** Returns the status in the form that the coordinator has, with this node's notices. */
+Answer.Standing standing(String request) {
+watchLeader();
+var isolation = health.isolation().filter(notice -> !settings.startsTogether());
+if (isolation.isPresent()) {
+return isolatedStatus(request, isolation.get());
+}
+
+var output = coordinator.step(new ControlInput.Requested(new Request.Status(request)), node.nowNanos());
+carryOut(output);
+return output.answers().stream()
+.filter(answer -> answer instanceof Answer.Standing && answer.request().equals(request))
+.map(answer -> ((Answer.Standing) answer).with(notices()))
+.findFirst()
+.orElseThrow();
+}
 
     /** Returns the status of a node without a leader. A state that is still being replayed may be arbitrarily old. */
-    private Answer isolatedStatus(String id, String notice) {
+    private Answer.Standing isolatedStatus(String id, String notice) {
         var none = List.<Integer>of();
         if (!supervisor.hasBegun()) {
             return new Answer.Standing(
@@ -469,7 +471,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         health.shortage().ifPresent(notices::add);
         initialSavepoint.notice().ifPresent(notices::add);
         stores.notice().ifPresent(notices::add);
-        snapshotWatch.notice(node.nowNanos()).ifPresent(notices::add);
+        // A host that keeps no health does not have it among its problems.
+snapshotWatch.notice().filter(overdue -> !notices.contains(overdue)).ifPresent(notices::add);
         notices.addAll(supervisor.notices());
         notices.addAll(monitor.sources().notices());
         return notices;
@@ -485,7 +488,42 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         return monitor.metrics();
     }
 
-    /** Returns the job's graph with {@code metrics} on it, as an SVG document. */
+    /** Returns the metrics if all nodes are in this process. Any thread may call this. */
+Optional<JobMetrics> sharedMetrics() {
+return monitor.sharedMetrics();
+}
+
+Diagnosis diagnosis() {
+return monitor.diagnosis();
+}
+
+boolean isSnapshotOverdue() {
+return snapshotWatch.notice().isPresent();
+}
+
+/** Returns a promise of whether the job has stopped, which completes when it has or after a few seconds. */
+Promise<Boolean> awaitStop() {
+return stopWaiters.add(node.nowNanos());
+}
+
+SavepointWriter savepoints() {
+return savepoints;
+}
+
+/** Returns the numbers of the workers at some nodes, or an error if one of them is unknown. */
+Outcome<List<Integer>> numbersOf(List<String> names) {
+var known = nodes();
+for (var name : names) {
+if (!known.contains(name)) {
+return new Outcome.Failed<>(new RpcError(
+hasQuorum() ? ErrorCode.NODE_NOT_FOUND : ErrorCode.TEMPORARILY_UNAVAILABLE,
+name + " is not a node of this job as " + node.nodeId() + " knows it: " + (settings.startsTogether() ? "" : "add it with add_node, or ") + "specify some of " + known));
+}
+}
+return new Outcome.Ok<>(names.stream().map(known::indexOf).distinct().toList());
+}
+
+/** Returns the job's graph with {@code metrics} on it, as an SVG document. Any thread may call this. */
     String draw(JobMetrics metrics) {
         return graph.draw(metrics);
     }
@@ -595,6 +633,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     coordinate(new ControlInput.ProposalEnded(ProposalOutcome.COMMITTED));
                 }
                 requests.completeAnswered();
+stopWaiters.update(node.nowNanos());
                 drains.stateChanged();
                 beginWhenCaughtUp();
             }

@@ -1,5 +1,9 @@
 package dev.gyre.stream.node;
 
+import java.util.function.LongUnaryOperator;
+import dev.gyre.core.health.Severity;
+import dev.gyre.core.health.Section;
+import dev.gyre.core.health.Finding;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.ControlState;
@@ -24,17 +28,30 @@ final class SnapshotWatch {
 
     private final ControlState state;
     private final ControlSettings settings;
+private final String job;
+private final Section health;
+private final LongUnaryOperator barrierProgress;
     private final BooleanSupplier hasWritten;
     private final Consumer<Observation> leader;
     private long underWay;
     private long signNanos;
+private long progressAtSign;
     private long committed = -1;
     private long committedNanos;
+private Optional<String> notice = Optional.empty();
 
-    /** Creates a watch, for which {@code hasWritten} returns whether the node has written since the last call. */
-    SnapshotWatch(
-            ControlState state, ControlSettings settings, BooleanSupplier hasWritten, Consumer<Observation> leader) {
-        this.state = state;
+    /**
+ * Creates a watch.
+ *
+ * @param health gets a finding while a snapshot is overdue
+ * @param hasWritten returns whether the node has written since the last call
+ * @param barrierProgress returns a number that changes while the node's worker approaches the barrier of a snapshot
+ */
+SnapshotWatch(String job, ControlState state, ControlSettings settings, Section health, BooleanSupplier hasWritten, LongUnaryOperator barrierProgress, Consumer<Observation> leader) {
+this.job = job;
+this.health = health;
+this.barrierProgress = barrierProgress;
+this.state = state;
         this.settings = settings;
         this.hasWritten = hasWritten;
         this.leader = leader;
@@ -46,14 +63,23 @@ final class SnapshotWatch {
             committed = last;
             committedNanos = nowNanos;
         }
-        long current = state.operation().orElse(null) instanceof Operation.Snapshot snapshot ? snapshot.snapshot() : 0;
+        var overdue = overdue(nowNanos);
+if (!overdue.equals(notice)) {
+notice = overdue;
+health.report(overdue.stream().map(text -> new Finding("snapshots", Severity.WARNING, text)).toList());
+}
+
+long current = state.operation().orElse(null) instanceof Operation.Snapshot snapshot ? snapshot.snapshot() : 0;
         if (current != underWay) {
             underWay = current;
+progressAtSign = barrierProgress.applyAsLong(current);
             signNanos = nowNanos;
         } else if (current != 0
                 && nowNanos - signNanos >= settings.snapshotTimeout().toNanos() / SIGNS_PER_TIMEOUT) {
             signNanos = nowNanos;
-            if (hasWritten.getAsBoolean()) {
+            long before = progressAtSign;
+progressAtSign = barrierProgress.applyAsLong(current);
+if (hasWritten.getAsBoolean() || progressAtSign != before) {
                 leader.accept(new Observation.SnapshotWanted(state.generation(), current, false));
             }
         }
@@ -63,12 +89,16 @@ final class SnapshotWatch {
         return state.phase() == JobPhase.RUNNING || (state.phase() == JobPhase.STARTING && state.hasRun());
     }
 
-    /** Returns a notice if a snapshot is overdue. The operator for Kubernetes recognizes it by its beginning. */
-    Optional<String> notice(long nowNanos) {
+    /** Returns a notice if a snapshot is overdue. */
+Optional<String> notice() {
+return notice;
+}
+
+private Optional<String> overdue(long nowNanos) {
         return settings.snapshotInterval()
                 .map(GRACE::plus)
                 .filter(limit -> committed >= 0 && nowNanos - committedNanos > limit.toNanos())
-                .map(limit -> "the job has committed no snapshot for more than " + limit.toSeconds()
+                .map(limit -> "job \"" + job + "\" has committed no snapshot for more than " + limit.toSeconds()
                         + " s, and so no output of transactional sinks");
     }
 }

@@ -131,7 +131,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
 
         this.heartbeatIntervalNanos = settings.control().heartbeatTimeout().toNanos() / 4;
         this.reports = new ReportSender(this::id, coordinator);
-        this.failures = new FailureEscalator(node.nodeId(), settings, reports);
+        this.failures = new FailureEscalator(node.nodeId(), settings, reports, monitor);
         this.notices = new OperatorNotices(node.nodeId(), id(), settings.watcher()::shareNotices);
         this.program = ProgramFacts.of(settings.plan(), settings.stores().storeLocation(), version);
         this.incarnation = new WorkerIncarnation(state, this::id, program);

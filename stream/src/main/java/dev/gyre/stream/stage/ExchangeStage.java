@@ -45,6 +45,11 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     private final StageListener listener;
     private final SilenceClock silence;
     private final BufferDebloater debloater = new BufferDebloater();
+
+final KeySampler keySampler = new KeySampler();
+
+/** The input whose records have no keys to sample, or -1. */
+private final int broadcastInput;
     /** The most records to process at a time, given how many the chain emits for each. */
     private int maxRecords = Batch.CAPACITY;
 
@@ -59,6 +64,7 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     private boolean isLeaving;
     private long handOverNanos;
     private long recordsIn;
+private long lastBarrier;
 
     /**
      * Creates the stage.
@@ -85,7 +91,8 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
                 }
             }
         }
-        if (Broadcasts.modeOf(plan.root()).equals(Optional.of(BroadcastMode.ON_ARRIVAL))) {
+        this.broadcastInput = Broadcasts.modeOf(plan.root()).isPresent() ? Broadcasts.UPDATES : -1;
+if (Broadcasts.modeOf(plan.root()).equals(Optional.of(BroadcastMode.ON_ARRIVAL))) {
             intake.assumeWatermark(Broadcasts.UPDATES, Long.MAX_VALUE);
         } else if (chain.broadcastGate().isPresent()) {
             intake.assumeWatermark(Broadcasts.RECORDS, BroadcastMode.OPENING);
@@ -119,7 +126,12 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
         return intake.frontier();
     }
 
-    /** Prepares the stage of a joining worker. The worker sends the marker itself, before any other item. */
+    /** Returns the records that this stage has received, or 0 once the barrier of a snapshot has passed it. */
+long recordsBeforeBarrier(long snapshot) {
+return lastBarrier < snapshot ? recordsIn : 0;
+}
+
+/** Prepares the stage of a joining worker. The worker sends the marker itself, before any other item. */
     public void join(Rescale rescale) {
         version = rescale.version();
         intake.join(rescale);
@@ -204,6 +216,9 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
         int count = Math.min(left, Math.min(maxRecords, limit));
         if (!keyedNames.isEmpty()) {
             CollisionWarning.setOperators(keyedNames);
+if (plan.kind() != IntakeKind.LOCAL && intake.edge() != broadcastInput) {
+keySampler.offer(records, offset, offset + count);
+}
         }
         recordsIn += count;
         NonInlinedCall.run(() -> feeders[intake.edge()].feed(records, offset, offset + count));
@@ -233,7 +248,10 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
                 silence.start(clock.getAsLong());
                 head.idle();
             }
-            case Item.Barrier barrier -> passBarrier(barrier);
+            case Item.Barrier barrier -> {
+lastBarrier = barrier.snapshot();
+passBarrier(barrier);
+}
             case Item.Marker marker -> {
                 if (marker.rescale().version() > version) {
                     passMarker(marker, clock);

@@ -135,7 +135,18 @@ public final class StageProbe {
         return watermark == Operator.NO_TIME || watermark == Long.MAX_VALUE ? Optional.empty() : Optional.of(watermark);
     }
 
-    /** Returns the open partitions, with the lag of the last {@linkplain PartitionReaders#sample sample}. */
+    /**
+ * Returns the keys that have a large share of a stage's records. This calls their {@code toString}.
+ *
+ * @param elapsedNanos the time since the previous call
+ */
+public List<FrequentKey> frequentKeys(String node, long elapsedNanos) {
+return stages.exchanges().stream()
+.flatMap(stage -> stage.keySampler.frequentKeys(stage.keyedNames, node, elapsedNanos).stream())
+.toList();
+}
+
+/** Returns the open partitions, with the lag of the last {@linkplain PartitionReaders#sample sample}. */
     public List<PartitionMetrics> partitions() {
         var all = new ArrayList<PartitionMetrics>();
         for (var source : stages.sources()) {

@@ -149,7 +149,12 @@ public final class Stages {
         return exchanges.stream().mapToLong(ExchangeStage::takeHandOverNanos).sum();
     }
 
-    /** Returns whether every stage has reached the end of its input. */
+    /** Returns a number that changes for as long as the stages work off records that are ahead of a snapshot's barrier. */
+public long progressTowards(long snapshot) {
+return exchanges.stream().mapToLong(stage -> stage.recordsBeforeBarrier(snapshot)).sum();
+}
+
+/** Returns whether every stage has reached the end of its input. */
     public boolean haveEnded() {
         return holdsForAll(stage -> stage.isEnded);
     }

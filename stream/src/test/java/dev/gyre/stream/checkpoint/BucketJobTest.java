@@ -56,7 +56,7 @@ class BucketJobTest {
 
     @Test
     void overdueSnapshotIsReportedUntilOneCommits() {
-        var overdue = "the job has committed no snapshot for more than 60 s";
+        var overdue = "has committed no snapshot for more than 60 s";
         var last = run(world.jobIn("a"), 75, cluster -> {
             cluster.at(4, () -> world.buckets.refuse(request -> true));
             cluster.at(60, () -> assertThat(cluster.notices()).doesNotContain(overdue));

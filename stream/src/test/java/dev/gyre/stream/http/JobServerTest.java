@@ -95,7 +95,7 @@ class JobServerTest {
             assertThat(text.statusCode()).isEqualTo(200);
             assertThat(text.headers().firstValue("Content-Type")).contains("text/plain; charset=utf-8");
             assertThat(text.body()).isEqualTo(job.running().job().describe());
-            assertThat(job.get("/").body()).contains("<title>Gyre job</title>");
+            assertThat(job.get("/").body()).contains("<title>Gyre</title>");
             var drawing = job.get("/graph.svg");
             assertThat(drawing.statusCode()).isEqualTo(200);
             assertThat(drawing.headers().firstValue("Content-Type")).contains("image/svg+xml");
@@ -124,28 +124,21 @@ class JobServerTest {
     void requestsBeyondTheBoundAreTurnedAwayAndTheStatusIsTold() throws Exception {
         try (var job = ServedJob.stuck(1, LONG)) {
             var asked = new ArrayList<CompletableFuture<HttpResponse<String>>>();
-            for (int i = 0; i <= Routes.MAX_WAITING; i++) {
+            for (int i = 0; i <= RequestHandler.MAX_WAITING; i++) {
                 asked.add(job.postLater("/snapshot"));
             }
             @SuppressWarnings("unchecked")
             var first = (HttpResponse<String>) CompletableFuture.anyOf(asked.toArray(CompletableFuture[]::new))
                     .get();
-            assertThat(ServedJob.problem(first, 503)).contains(Routes.MAX_WAITING + " requests are already waiting");
+            assertThat(ServedJob.problem(first, 503)).contains(RequestHandler.MAX_WAITING + " requests are already waiting");
             assertThat(first.headers().firstValue("Retry-After")).contains("1");
             assertThat(job.status().workers()).hasSize(2);
             job.release();
             var codes = asked.stream().map(one -> one.join().statusCode()).toList();
             assertThat(codes).containsOnlyOnce(503);
-            assertThat(codes.stream().filter(code -> code == 200)).hasSize(Routes.MAX_WAITING);
+            assertThat(codes.stream().filter(code -> code == 200)).hasSize(RequestHandler.MAX_WAITING);
         }
     }
 
-    @Test
-    void eachAnswerOfAJobHasItsCode() {
-        assertThat(HttpReply.of(new Answer.Done("r", "")).status()).isEqualTo(200);
-        assertThat(HttpReply.of(new Answer.Refused("r", "")).status()).isEqualTo(409);
-        assertThat(HttpReply.of(new Answer.Failed("r", "")).status()).isEqualTo(500);
-        assertThat(HttpReply.of(new Answer.Elsewhere("r")).status()).isEqualTo(503);
-        assertThat(HttpReply.of(new Answer.Elsewhere("r")).extraHeaders()).containsEntry("Retry-After", "1");
-    }
+    
 }

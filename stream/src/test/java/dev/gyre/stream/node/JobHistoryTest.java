@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class JobHistoryTest {
-    private final JobHistory history = new JobHistory("job", new ControlState(2), 0);
+    private final JobHistory history = new JobHistory("job", new ControlState(2), 0, () -> 0);
 
     private void start(long generation) {
         var assignment = Assignment.of(generation, 2, List.of(0));

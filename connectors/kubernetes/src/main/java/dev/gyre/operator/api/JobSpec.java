@@ -46,7 +46,7 @@ public record JobSpec(
         return rollout;
     }
 
-    /** What happens if new settings of the pods do not work. */
+    /** The deadline of a rollout, and whether one that fails is rolled back. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record RolloutPolicy(long deadlineSeconds, boolean rollBack) {}
 

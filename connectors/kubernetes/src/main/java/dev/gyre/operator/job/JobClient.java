@@ -2,79 +2,94 @@ package dev.gyre.operator.job;
 
 import static java.util.Objects.requireNonNull;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
 import dev.gyre.operator.plan.JobState;
 import dev.gyre.operator.security.Access;
+import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.metrics.JobMetrics;
+import dev.gyre.stream.node.NodeHandle;
+import dev.gyre.stream.node.StatusRecord;
+import dev.gyre.stream.routes.Connection;
+import dev.gyre.stream.routes.JobRoute;
+import dev.gyre.stream.routes.RemoteJob;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 
-/** Observes and controls a job through one of its nodes, during one reconciliation. */
+/** Observes and controls a job through the {@link RemoteJob} of one of its nodes, during one reconciliation. */
 public final class JobClient {
-    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
-
-    /** A node reports a timeout itself after a minute. */
-    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(70);
-
-    /** A savepoint copies all state. */
-    private static final Duration SAVEPOINT_TIMEOUT = Duration.ofMinutes(30);
-
     /** Bounds the time that a job whose nodes hang can occupy one of the operator's threads. */
     private static final int MAX_CONTACTS = 7;
 
-    private final NodeClient client;
-    private final Map<String, InetSocketAddress> addresses;
+    /**
+     * The way to one node.
+     *
+     * @param address its {@code HOST:PORT} for the first contact of its peers, since its name may not resolve yet
+     */
+    public record Endpoint(Connection connection, Optional<String> address) {}
+
+    private final Map<String, Endpoint> nodes;
     private final String contact;
     private final JobState state;
 
-    private JobClient(NodeClient client, Map<String, InetSocketAddress> addresses, String contact) throws IOException {
-        this.client = client;
-        this.addresses = addresses;
+    private JobClient(Map<String, Endpoint> nodes, String contact) throws IOException {
+        this.nodes = nodes;
         this.contact = contact;
+
         // A follower may not have applied the operator's previous step yet.
-        var status = status(contact);
-        var leader = status.path("leader").asText();
-        var source = addresses.containsKey(leader) ? leader : contact;
+        var status = statusWithQuorum(contact);
+        var source = status.leader().filter(nodes::containsKey).orElse(contact);
         if (!source.equals(contact)) {
-            status = status(source);
+            status = statusWithQuorum(source);
         }
-        var checking = Replies.checkingNode(status)
-                .filter(addresses::containsKey)
-                .map(this::noticesOf)
-                .orElse(List.of());
-        state = Replies.state(status, query(source, "list_nodes"), checking);
+        var checking = JobStates.checkingNode(status).filter(nodes::containsKey).map(this::noticesOf).orElse(List.of());
+        var members = await("list_nodes", source, at(source).askCluster(message("list_nodes"), NodeHandle.READ_TIMEOUT));
+        state = JobStates.of(status, members, checking);
     }
 
     /** Reads the notices of one node. Only the node that checks its program knows what holds it up. */
     private List<String> noticesOf(String node) {
         try {
-            return Replies.notices(query(node, "job_status"));
+            return await("status", node, at(node).status()).notices();
         } catch (IOException e) {
             return List.of(String.valueOf(e.getMessage()));
         }
     }
 
-    /**
-     * Finds a node that has a leader, and reads the job's state.
-     *
-     * @param addresses the nodes to try, in order. The first that qualifies gets all commands
-     * @throws IOException if there is no such node; the message gives the reasons
-     */
+    /** Connects to pods like {@link #connect(SequencedMap)}. */
     public static JobClient connect(Access access, SequencedMap<String, InetSocketAddress> addresses)
             throws GeneralSecurityException, IOException {
         var client = new NodeClient(access);
+        var nodes = new LinkedHashMap<String, Endpoint>();
+        addresses.forEach((node, address) -> {
+            var host = address.getHostString();
+            var text = (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+            nodes.put(node, new Endpoint(client.to(node, address), Optional.of(text)));
+        });
+        return connect(nodes);
+    }
+
+    /**
+     * Finds a node that has a leader, and reads the job's state.
+     *
+     * @param nodes the nodes to try, in order. The first that qualifies gets all commands
+     * @throws IOException if there is no such node; the message gives the reasons
+     */
+    public static JobClient connect(SequencedMap<String, Endpoint> nodes) throws IOException {
         var reasons = new ArrayList<String>();
-        for (var node : addresses.keySet().stream().limit(MAX_CONTACTS).toList()) {
+        for (var node : nodes.keySet().stream().limit(MAX_CONTACTS).toList()) {
             try {
-                return new JobClient(client, addresses, node);
+                return new JobClient(nodes, node);
             } catch (IOException e) {
                 reasons.add(e.getMessage());
             }
@@ -82,9 +97,9 @@ public final class JobClient {
         throw new IOException(reasons.isEmpty() ? "no pod is running" : String.join("; ", reasons));
     }
 
-    private JsonNode status(String node) throws IOException {
-        var status = query(node, "job_status");
-        if (!Replies.hasQuorum(status)) {
+    private StatusRecord statusWithQuorum(String node) throws IOException {
+        var status = await("status", node, at(node).status());
+        if (!status.hasQuorum()) {
             throw new IOException("node " + node + " has no leader, or has not caught up");
         }
         return status;
@@ -97,58 +112,44 @@ public final class JobClient {
 
     /** Reads the job's metrics. */
     public JobMetrics metrics() throws IOException {
-        return JobMetrics.fromJson(query(contact, "job_metrics").path("metrics").toString());
+        return await("metrics", contact, at(contact).fetchMetrics());
     }
 
-    /** Makes a node a member. Its IP address serves for the first contact, since its name may not resolve yet. */
+    /** Makes a node a member. */
     public void addNode(String node) throws IOException {
-        var address = requireNonNull(addresses.get(node));
-        var host = address.getHostString();
-        command(
-                "add_node",
-                Map.of(
-                        "node",
-                        node,
-                        "address",
-                        (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort()));
+        var message = message("add_node").put("node", node);
+        requireNonNull(nodes.get(node)).address().ifPresent(address -> message.put("address", address));
+        await("add_node", contact, at(contact).askCluster(message, NodeHandle.TIMEOUT));
     }
 
     /** Ends the membership of a node. */
     public void removeNode(String node) throws IOException {
-        command("remove_node", Map.of("node", node));
+        await("remove_node", contact, at(contact).askCluster(message("remove_node").put("node", node), NodeHandle.TIMEOUT));
     }
 
     /** Sets the number of workers, and waits for the rescale. */
     public void rescale(int workers) throws IOException {
-        command("rescale", Map.of("workers", workers));
+        require(JobRoute.post("/rescale").with("workers", workers), "the job was not rescaled");
     }
 
     /** Moves all work to the given nodes, and waits for the rescale. */
-    public void rescaleOnto(List<String> nodes) throws IOException {
-        command("rescale_onto", Map.of("nodes", nodes));
+    public void rescaleOnto(List<String> staying) throws IOException {
+        require(JobRoute.post("/rescale").with("nodes", staying), "the job was not rescaled");
     }
 
     /** Suspends the job at a snapshot. */
     public void suspend() throws IOException {
-        ask("suspend", "the job was not suspended");
+        require(JobRoute.post("/suspend"), "the job was not suspended");
     }
 
     /** Takes a snapshot, and waits for its commit. */
     public void snapshot() throws IOException {
-        ask("snapshot_now", "the job has not taken a snapshot");
-    }
-
-    private void ask(String type, String failure) throws IOException {
-        var request = Map.of("type", type, "id", "operator-" + UUID.randomUUID());
-        var answer = command("asked", Map.of("request", request)).path("answer");
-        if (!answer.path("type").asText().equals("done")) {
-            throw new IOException(failure + ": " + answer.path("reason").asText("it has changed its leader"));
-        }
+        require(JobRoute.post("/snapshot"), "the job has not taken a snapshot");
     }
 
     /** Resumes the job. */
     public void resume() throws IOException {
-        command("resume_job", Map.of());
+        require(JobRoute.post("/resume"), "the job was not resumed");
     }
 
     /**
@@ -158,18 +159,49 @@ public final class JobClient {
      * @throws IOException if the outcome is unknown, or the job is still writing another savepoint
      */
     public Optional<String> savepoint(String location) throws IOException {
-        return Replies.savepointFailure(call(contact, "job_savepoint", Map.of("folder", location), SAVEPOINT_TIMEOUT));
+        var failure = change(JobRoute.post("/savepoint").with("folder", location));
+        // The other savepoint is usually the same one, which the operator requested before it was restarted.
+        if (failure.filter(reason -> reason.startsWith("a savepoint is being written")).isPresent()) {
+            throw new IOException("the savepoint will be requested again: " + failure.get());
+        }
+        return failure;
     }
 
-    private JsonNode query(String node, String type) throws IOException {
-        return call(node, type, Map.of(), QUERY_TIMEOUT);
+    /** Deletes a savepoint, if it still exists. */
+    public void deleteSavepoint(String location) throws IOException {
+        require(JobRoute.post("/delete-savepoint").with("folder", location), "the savepoint was not deleted");
     }
 
-    private JsonNode command(String type, Map<String, ?> fields) throws IOException {
-        return call(contact, type, fields, COMMAND_TIMEOUT);
+    private void require(JobRoute route, String failure) throws IOException {
+        var reason = change(route);
+        if (reason.isPresent()) {
+            throw new IOException(failure + ": " + reason.get());
+        }
     }
 
-    private JsonNode call(String node, String type, Map<String, ?> fields, Duration timeout) throws IOException {
-        return client.call(node, requireNonNull(addresses.get(node)), type, fields, timeout);
+    /** Requests a change, and returns the reason if the job has refused or aborted it. */
+    private Optional<String> change(JobRoute route) throws IOException {
+        return switch (await(route.path().substring(1), contact, at(contact).change(route))) {
+            case Answer.Done done -> Optional.empty();
+            case Answer.Refused refused -> Optional.of(refused.reason());
+            case Answer.Failed failed -> Optional.of(failed.reason());
+            default -> throw new IOException("the outcome of " + route.path().substring(1) + " is unknown");
+        };
+    }
+
+    private RemoteJob at(String node) {
+        return new RemoteJob(requireNonNull(nodes.get(node)).connection(), Optional.empty());
+    }
+
+    private static ObjectNode message(String type) {
+        return JsonNodeFactory.instance.objectNode().put("type", type);
+    }
+
+    private static <T> T await(String request, String node, CompletableFuture<Outcome<T>> outcome) throws IOException {
+        try {
+            return outcome.join().orThrow();
+        } catch (RpcError e) {
+            throw new IOException(request + " failed at node " + node + ": " + e.text(), e);
+        }
     }
 }

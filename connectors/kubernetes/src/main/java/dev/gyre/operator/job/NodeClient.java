@@ -1,5 +1,11 @@
 package dev.gyre.operator.job;
 
+import java.util.concurrent.CompletableFuture;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.Outcome;
+import dev.gyre.stream.routes.Connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -47,14 +53,19 @@ final class NodeClient {
         token = access.token();
     }
 
-    /**
-     * Sends a request and returns the body of the reply.
-     *
-     * @throws IOException if the node answers with an error or not at all; the request may have been carried out
-     */
-    JsonNode call(String node, InetSocketAddress address, String type, Map<String, ?> fields, Duration timeout)
-            throws IOException {
-        try (var plain = new Socket()) {
+    /** Returns the connection to a node. It blocks, and so returns only completed futures. */
+Connection to(String node, InetSocketAddress address) {
+return (message, timeout) -> {
+try {
+return CompletableFuture.completedFuture(new Outcome.Ok<>(call(node, address, message, timeout)));
+} catch (IOException e) {
+return CompletableFuture.completedFuture(Outcome.of(new RpcError(ErrorCode.CRASH, String.valueOf(e.getMessage()))));
+}
+};
+}
+
+private JsonNode call(String node, InetSocketAddress address, ObjectNode message, Duration timeout) throws IOException {
+try (var plain = new Socket()) {
             plain.connect(address, CONNECT_TIMEOUT_MILLIS);
             plain.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
             plain.setTcpNoDelay(true);
@@ -64,30 +75,21 @@ final class NodeClient {
                 socket.setSSLParameters(parameters);
                 socket.startHandshake();
                 socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
-                var lines = line("authenticate", Map.of("token", token), 1) + line(type, fields, REQUEST_ID);
+                var login = JSON.createObjectNode().put("type", "authenticate").put("token", token).put("msg_id", 1);
+var lines = login + "\n" + message.deepCopy().put("msg_id", REQUEST_ID) + "\n";
                 socket.getOutputStream().write(lines.getBytes(UTF_8));
                 return awaitReply(socket);
             }
-        } catch (IOException e) {
-            throw new IOException(type + " failed at node " + node + ": " + e.getMessage(), e);
         }
     }
 
-    private static String line(String type, Map<String, ?> fields, int id) throws IOException {
-        var body = new HashMap<String, Object>(fields);
-        body.put("type", type);
-        body.put("msg_id", id);
-        return JSON.writeValueAsString(body) + "\n";
-    }
+
 
     private static JsonNode awaitReply(Socket socket) throws IOException {
         try (var replies = JSON.createParser(socket.getInputStream())) {
             while (replies.nextToken() != null) {
                 var body = JSON.<JsonNode>readTree(replies).path("body");
-                if (body.path("type").asText().equals("error")) {
-                    throw new IOException(body.path("text").asText() + " (error " + body.path("code") + ")");
-                }
-                if (body.path("in_reply_to").asInt() == REQUEST_ID) {
+                if (body.path("type").asText().equals("error") || body.path("in_reply_to").asInt() == REQUEST_ID) {
                     return body;
                 }
             }

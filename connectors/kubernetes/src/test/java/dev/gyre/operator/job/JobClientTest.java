@@ -99,10 +99,11 @@ class JobClientTest {
         assertThat(client.metrics().parallelism()).isEqualTo(1);
 
         client.rescaleOnto(List.of("n0"));
-        assertThatIOException().isThrownBy(() -> client.rescale(2)).withMessageContaining("(error 22)");
+        assertThatIOException().isThrownBy(() -> client.rescale(2)).withMessageContaining("the job was not rescaled: cannot rescale to 2");
         assertThat(client.savepoint(folder.resolve("saved").toString())).isEmpty();
-        assertThat(client.savepoint("relative"))
-                .hasValueSatisfying(reason -> assertThat(reason).contains("relative"));
+        assertThat(client.savepoint(folder.resolve("saved").toString())).hasValueSatisfying(reason -> assertThat(reason).contains("exists already"));
+client.deleteSavepoint(folder.resolve("saved").toString());
+assertThat(folder.resolve("saved")).doesNotExist();
 
         long before = connect(access, "n0").state().snapshot().orElseThrow();
         client.snapshot();
@@ -124,6 +125,6 @@ class JobClientTest {
     void reportsARefusedToken() {
         assertThatIOException()
                 .isThrownBy(() -> connect(new Access(access.authority(), Tokens.generate()), "n0"))
-                .withMessageContaining("(error 401)");
+                .withMessageContaining("status failed at node n0: the token");
     }
 }

@@ -1,0 +1,70 @@
+package dev.gyre.operator.job;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.operator.plan.JobState;
+import dev.gyre.stream.node.StatusRecord;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Derives the planner's view of a job from the answers of its nodes. */
+final class JobStates {
+    private JobStates() {}
+
+    /** Combines the leader's status, its reply to {@code list_nodes}, and the notices of another node. */
+    static JobState of(StatusRecord status, JsonNode nodes, List<String> otherNotices) {
+        var members = new HashSet<String>();
+        var groups = nodes.path("groups").valueStream().map(JobStates::members).toList();
+        groups.forEach(members::addAll);
+        var joined = new HashSet<>(members);
+        groups.forEach(joined::retainAll);
+
+        var alive = new HashSet<>(status.aliveNodes());
+        var otherProgram = new HashSet<String>();
+        var refusals = new HashMap<String, String>();
+        for (var program : status.programs()) {
+            alive.addAll(program.nodes());
+            if (!program.state().equals("current")) {
+                otherProgram.addAll(program.nodes());
+            }
+            if (program.state().equals("refused")) {
+                program.nodes().forEach(node -> refusals.put(node, Objects.toString(program.reason(), "")));
+            }
+        }
+
+        return new JobState(
+                JobState.Phase.valueOf(status.phase().name()),
+                status.desiredWorkers().orElse(0),
+                status.workerNodes(),
+                status.isRescaling(),
+                alive,
+                members,
+                joined,
+                otherProgram,
+                refusals,
+                status.snapshot(),
+                status.generation(),
+                status.version(),
+                Optional.of(String.join("; ", status.notices())).filter(notices -> status.isSnapshotOverdue()),
+                Stream.concat(status.notices().stream(), otherNotices.stream()).distinct().toList());
+    }
+
+    /** Returns a node whose program is being checked, if there is one. */
+    static Optional<String> checkingNode(StatusRecord status) {
+        return status.programs().stream()
+                .filter(program -> program.state().equals("checking"))
+                .flatMap(program -> program.nodes().stream())
+                .findFirst();
+    }
+
+    private static Set<String> members(JsonNode group) {
+        var members = new HashSet<String>();
+        group.path("voters").forEach(node -> members.add(node.asText()));
+        group.path("spares").forEach(node -> members.add(node.asText()));
+        return members;
+    }
+}

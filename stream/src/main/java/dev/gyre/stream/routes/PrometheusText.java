@@ -1,0 +1,54 @@
+package dev.gyre.stream.routes;
+
+import dev.gyre.core.Monitoring;
+import dev.gyre.stream.metrics.JobMetrics;
+import dev.gyre.stream.node.JobMeters;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.DoubleConsumer;
+import java.util.function.LongConsumer;
+
+/** One scrape of a job's meters in the text format of Prometheus, with the names that they have in a cluster. */
+final class PrometheusText implements Monitoring {
+    /** The lines of each meter, which the format requires to be adjacent. */
+    private final SortedMap<String, StringBuilder> meters;
+
+    /** The labels of this view, each followed by a comma. */
+    private final String labels;
+
+    private PrometheusText(SortedMap<String, StringBuilder> meters, String labels) {
+        this.meters = meters;
+        this.labels = labels;
+    }
+
+    static String of(JobMetrics metrics) {
+        var text = new PrometheusText(new TreeMap<>(), "");
+        new JobMeters(text, metrics.job()).update(metrics);
+        return String.join("", text.meters.values());
+    }
+
+    @Override
+    public Monitoring withMeterLabel(String label, String value) {
+        return new PrometheusText(meters, labels + label(label, value) + ",");
+    }
+
+    @Override
+    public DoubleConsumer gauge(String name, String help, String which) {
+        return value -> add("gyre_" + name, "gauge", help, which, Double.toString(value));
+    }
+
+    @Override
+    public LongConsumer counter(String name, String help, String which) {
+        return value -> add("gyre_" + name + "_total", "counter", help, which, Long.toString(value));
+    }
+
+    private void add(String name, String type, String help, String which, String value) {
+        var header = "# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n";
+        meters.computeIfAbsent(name, absent -> new StringBuilder(header))
+                .append(name + "{" + labels + label("of", which) + "} " + value + "\n");
+    }
+
+    private static String label(String name, String value) {
+        return name + "=\"" + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n") + "\"";
+    }
+}
