@@ -1,5 +1,7 @@
 package dev.gyre.access;
 
+import java.util.TreeMap;
+import java.util.SortedMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import dev.gyre.core.codec.Json;
@@ -38,6 +40,7 @@ final class Samples {
                 Map.entry(ByteBuffer.class, ByteBuffer.allocate(0)),
                 Map.entry(List.class, List.of()),
                 Map.entry(Map.class, Map.of()),
+Map.entry(SortedMap.class, new TreeMap<>()),
                 Map.entry(Optional.class, Optional.empty()),
                 Map.entry(OptionalLong.class, OptionalLong.empty()),
                 Map.entry(JsonNode.class, IntNode.valueOf(1)),

@@ -1,5 +1,6 @@
 package dev.gyre.net.http;
 
+import dev.gyre.core.ErrorCode;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.gyre.core.codec.Json;
 import io.netty.buffer.ByteBuf;
@@ -33,11 +34,11 @@ record JobRequest(String method, String path, String query) {
 
     /** Returns the response in the service's reply. An error of the host or of the node is passed on as it is. */
     static HttpReply unwrap(HttpReply reply) {
-        if (reply.status() != 200) {
-            return reply;
-        }
         try {
-            var json = Json.MAPPER.readTree(reply.body());
+var json = Json.MAPPER.readTree(reply.body());
+if (reply.status() != 200) {
+return json.path("code").asInt() == ErrorCode.NOT_SUPPORTED.value() ? HttpReply.error(400, ErrorCode.NOT_SUPPORTED, "this node runs no job") : reply;
+}
             var headers = new TreeMap<String, String>();
             json.path("headers").properties().forEach(header -> headers.put(header.getKey(), header.getValue().asText()));
             return new HttpReply(json.path("status").asInt(500), json.path("contentType").asText(), json.path("body").asText(), headers);

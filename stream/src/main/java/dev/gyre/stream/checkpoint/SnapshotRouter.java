@@ -132,7 +132,12 @@ public final class SnapshotRouter implements SnapshotStore {
         });
     }
 
-    /** Returns the location that this node is configured with, unless it uses the job's own storage. */
+    /** Returns whether the current generation writes its snapshots to a bucket. */
+public boolean isInBucket() {
+return running() instanceof BucketSnapshots;
+}
+
+/** Returns the location that this node is configured with, unless it uses the job's own storage. */
     public Optional<SnapshotLocation> location() {
         return stores.location();
     }

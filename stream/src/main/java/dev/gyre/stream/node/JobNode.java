@@ -1,5 +1,6 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.stream.checkpoint.PartChecks;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
@@ -82,6 +83,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final Coordinator coordinator;
     private final SnapshotRouter stores;
     private final SnapshotParts parts;
+private final PartChecks partChecks;
     private final WorkerSupervisor supervisor;
     private final StartupMembership startupMembership;
     private final RequestTracker requests;
@@ -189,6 +191,7 @@ private final StopWaiters stopWaiters;
                 settings.watcher()::failed);
         coordinator.passThrough(stores.gate());
         this.parts = new SnapshotParts(stores, this::workerId);
+this.partChecks = new PartChecks(parts, stores::isInBucket, node::nowNanos);
         this.savepoints = new SavepointWriter(numbered, state, stores, settings.startsTogether(), this::ask);
         this.queries = new StateQueries(
                 settings.plan(), settings.types(), this::latestSnapshot, node::background, node.memoryBytes());
@@ -575,7 +578,7 @@ return new Outcome.Ok<>(names.stream().map(known::indexOf).distinct().toList());
      * Passes a report to the coordinator, after checking that any snapshot part that it names can be found from here.
      */
     private void reported(int worker, Report report) {
-        parts.verify(report, verified -> coordinate(new ControlInput.Reported(worker, verified)));
+        partChecks.verify(worker, report, verified -> coordinate(new ControlInput.Reported(worker, verified)));
     }
 
     /** Sends a report to the leader. Without a leader it is dropped; the next leader solicits it again. */

@@ -90,7 +90,11 @@ final class BucketCluster {
         return Objects.requireNonNull(status);
     }
 
-    String notices() {
+    long snapshot() {
+return Objects.requireNonNull(status().snapshot());
+}
+
+String notices() {
         return String.join("\n", Objects.requireNonNull(status().notices()));
     }
 
