@@ -62,7 +62,7 @@
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- For the autoscaler. -->
+    <!-- For the autoscaler and the client of jobs. -->
     <dependency>
       <groupId>dev.gyre</groupId>
       <artifactId>gyre-stream</artifactId>

@@ -19,3 +19,9 @@ resources:
 
 nodeSelector: {}
 tolerations: []
+
+# Objects for the Prometheus Operator, which scrape the operator and all jobs, and define alerts.
+monitoring:
+  enabled: false
+  # The labels by which your Prometheus selects such objects, such as "release: prometheus".
+  labels: {}

@@ -105,7 +105,7 @@ spec:
                   type: string
                   pattern: ^s3://[^/?\s]+(/[^?\s]*)?(\?\S+)?$
                 rollout:
-                  description: What happens if new settings of the pods do not work.
+                  description: The deadline of a rollout, and whether one that fails is rolled back.
                   type: object
                   default: {}
                   properties:
@@ -130,6 +130,29 @@ spec:
                       description: s3://BUCKET/PREFIX. The savepoint is written below it, to NAME-TIME.
                       type: string
                       pattern: ^s3://[^/?\s]+(/[^?\s]*)?$
+                periodicSavepoints:
+                  description: Takes savepoints on a schedule, and deletes the old ones.
+                  type: object
+                  required: [location, intervalSeconds]
+                  properties:
+                    location:
+                      description: s3://BUCKET/PREFIX. Each savepoint is written below it, to JOB-UID-TIME.
+                      type: string
+                      pattern: ^s3://[a-z0-9][-a-z0-9.]{1,61}[a-z0-9](/[-A-Za-z0-9._=%]+)*/?$
+                    intervalSeconds:
+                      description: The time from the beginning of one savepoint to that of the next.
+                      type: integer
+                      minimum: 5
+                    keep:
+                      description: The most savepoints that are kept.
+                      type: integer
+                      default: 3
+                      minimum: 1
+                      maximum: 100
+                    maxAgeSeconds:
+                      description: The age at which a savepoint is deleted, unless it is the latest.
+                      type: integer
+                      minimum: 1
                 autoscaler:
                   description: Lets the operator set the replicas according to the job's busy time and lag.
                   type: object
@@ -209,6 +232,10 @@ spec:
                     state: {type: string, enum: [Completed, Failed]}
                     location: {type: string}
                     message: {type: string}
+                periodicSavepoints:
+                  description: The periodic savepoints that are kept, the latest first, and the last failure.
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
                 rollout:
                   description: The operator's record of the settings that have worked, and of the progress of newer ones.
                   type: object

@@ -53,8 +53,10 @@ module dev.gyre.core {
             dev.gyre.raft,
             dev.gyre.replica,
             dev.gyre.stream;
-    exports dev.gyre.core.page to dev.gyre.net, dev.gyre.stream;
-exports dev.gyre.core.types to
+    exports dev.gyre.core.page to
+            dev.gyre.net,
+            dev.gyre.stream;
+    exports dev.gyre.core.types to
             dev.gyre.formats,
             dev.gyre.raft,
             dev.gyre.stream;

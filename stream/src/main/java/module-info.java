@@ -7,7 +7,7 @@
 module dev.gyre.stream {
     requires transitive dev.gyre.raft;
     requires java.management;
-requires java.net.http;
+    requires java.net.http;
     requires java.sql;
     requires jdk.httpserver;
     requires org.slf4j;
@@ -19,7 +19,7 @@ requires java.net.http;
     exports dev.gyre.stream.connector;
     exports dev.gyre.stream.control;
     exports dev.gyre.stream.exchange;
-exports dev.gyre.stream.handle;
+    exports dev.gyre.stream.handle;
     exports dev.gyre.stream.http;
     exports dev.gyre.stream.io;
     exports dev.gyre.stream.metrics;
@@ -27,9 +27,11 @@ exports dev.gyre.stream.handle;
     exports dev.gyre.stream.snapshot;
     exports dev.gyre.stream.testing;
     exports dev.gyre.stream.writeahead;
-    exports dev.gyre.stream.routes to dev.gyre.maelstrom;
-exports dev.gyre.stream.node to dev.gyre.maelstrom;
-exports dev.gyre.stream.rows to
+    exports dev.gyre.stream.routes to
+            dev.gyre.maelstrom;
+    exports dev.gyre.stream.node to
+            dev.gyre.maelstrom;
+    exports dev.gyre.stream.rows to
             dev.gyre.rocksdb;
     exports dev.gyre.stream.state to
             dev.gyre.rocksdb;
@@ -49,9 +51,11 @@ exports dev.gyre.stream.rows to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.query to
             com.fasterxml.jackson.databind;
-    opens dev.gyre.stream.routes to com.fasterxml.jackson.databind;
-opens dev.gyre.stream.stage to com.fasterxml.jackson.databind;
-opens dev.gyre.stream.transport to
+    opens dev.gyre.stream.routes to
+            com.fasterxml.jackson.databind;
+    opens dev.gyre.stream.stage to
+            com.fasterxml.jackson.databind;
+    opens dev.gyre.stream.transport to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.checkpoint to
             com.fasterxml.jackson.databind;

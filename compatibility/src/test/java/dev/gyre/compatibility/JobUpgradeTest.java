@@ -1,24 +1,23 @@
 package dev.gyre.compatibility;
 
-import dev.gyre.stream.handle.JobStatus;
-import dev.gyre.stream.control.JobPhase;
-import dev.gyre.stream.control.Answer;
-import java.util.concurrent.CompletableFuture;
-import java.util.Optional;
-import dev.gyre.core.Outcome;
-import dev.gyre.stream.routes.RemoteJob;
 import static dev.gyre.compatibility.StdioCluster.NODES;
 import static dev.gyre.compatibility.StdioCluster.isOfType;
 import static dev.gyre.compatibility.StdioCluster.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.core.Outcome;
+import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.handle.JobStatus;
+import dev.gyre.stream.routes.RemoteJob;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
 import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -72,10 +71,10 @@ class JobUpgradeTest {
                     status -> status.path("snapshot").asLong() >= snapshot + 2);
 
             if (release.equals(Release.last())) {
-controlWithTheCurrentClient(cluster);
-}
+                controlWithTheCurrentClient(cluster);
+            }
 
-cluster.upgradeAndConnect("n2");
+            cluster.upgradeAndConnect("n2");
             addAndCount(cluster, "n0");
             if (release.sample().format() == FIRST_FORMAT) {
                 awaitStatus(
@@ -104,17 +103,26 @@ cluster.upgradeAndConnect("n2");
     }
 
     /** Checks the client of the operator and of the {@code job} command against nodes that have no routes. */
-private static void controlWithTheCurrentClient(StdioCluster cluster) {
-var job = new RemoteJob(
-(message, timeout) -> CompletableFuture.completedFuture(new Outcome.Ok<>(cluster.monitor().until("n0 answers " + message, () -> cluster.call("n0", message), reply -> !reply.isMissingNode()))),
-Optional.empty());
-var status = cluster.monitor().until("n0 has a leader", () -> job.fetchStatus().join().orThrow(), JobStatus::hasQuorum);
-assertThat(status.aliveNodes()).isSubsetOf(NODES).contains("n0");
-assertThat(job.fetchMetrics().join().orThrow().snapshots().completed()).isPositive();
-cluster.monitor().until("the job refuses to resume", () -> job.resume().join(), answer -> answer instanceof Answer.Refused);
-}
+    private static void controlWithTheCurrentClient(StdioCluster cluster) {
+        var job = new RemoteJob(
+                (message, timeout) -> CompletableFuture.completedFuture(new Outcome.Ok<>(cluster.monitor()
+                        .until(
+                                "n0 answers " + message,
+                                () -> cluster.call("n0", message),
+                                reply -> !reply.isMissingNode()))),
+                Optional.empty());
+        var status = cluster.monitor()
+                .until("n0 has a leader", () -> job.fetchStatus().join().orThrow(), JobStatus::hasQuorum);
+        assertThat(status.aliveNodes()).isSubsetOf(NODES).contains("n0");
+        assertThat(job.fetchMetrics().join().orThrow().snapshots().completed()).isPositive();
+        cluster.monitor()
+                .until(
+                        "the job refuses to resume",
+                        () -> job.resume().join(),
+                        answer -> answer instanceof Answer.Refused);
+    }
 
-private void addAndCount(StdioCluster cluster, String node) {
+    private void addAndCount(StdioCluster cluster, String node) {
         add(cluster, node);
         assertEachKeyCountedOnce(cluster, node);
     }

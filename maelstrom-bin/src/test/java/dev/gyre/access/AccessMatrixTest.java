@@ -99,9 +99,14 @@ class AccessMatrixTest {
                     replica_report replica_step replica_step_ok replica_refuse""");
 
     private static final Map<String, String> CLUSTER_JOB = Map.of(
-            READ, "job_status job_graph job_metrics job_query job_route list_nodes asked/status", ADMIN, """
+            READ,
+            "job_status job_graph job_metrics job_query job_route list_nodes asked/status",
+            ADMIN,
+            """
             rescale rescale_onto to_job resume_job job_savepoint add_node remove_node replace_node
-            asked/snapshot_now asked/rescale_to asked/rescale_onto asked/cancel_rescale asked/suspend asked/resume""", MEMBERS, """
+            asked/snapshot_now asked/rescale_to asked/rescale_onto asked/cancel_rescale asked/suspend asked/resume""",
+            MEMBERS,
+            """
             framed linked announced for_job observed reported solicited job_snapshot_in_use woken change_group no_snapshot_message
             answered rescale_ok resume_job_ok job_graph_ok job_metrics_ok job_query_ok job_route_ok job_status_ok nodes_ok node_list""");
 

@@ -1,7 +1,5 @@
 package dev.gyre.access;
 
-import java.util.TreeMap;
-import java.util.SortedMap;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.IntNode;
 import dev.gyre.core.codec.Json;
@@ -21,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /** Makes a well-formed message of any record type, so that a new type needs no sample of its own. */
 final class Samples {
@@ -40,7 +40,7 @@ final class Samples {
                 Map.entry(ByteBuffer.class, ByteBuffer.allocate(0)),
                 Map.entry(List.class, List.of()),
                 Map.entry(Map.class, Map.of()),
-Map.entry(SortedMap.class, new TreeMap<>()),
+                Map.entry(SortedMap.class, new TreeMap<>()),
                 Map.entry(Optional.class, Optional.empty()),
                 Map.entry(OptionalLong.class, OptionalLong.empty()),
                 Map.entry(JsonNode.class, IntNode.valueOf(1)),

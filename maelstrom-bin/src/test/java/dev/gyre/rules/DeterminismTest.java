@@ -29,7 +29,7 @@ class DeterminismTest {
         "dev.gyre.flink..",
         "dev.gyre.stream.http..", // a front end to LocalJob, for any thread: see LayersTest
         "dev.gyre.stream.local..", // lets the threads of an application wait for a LocalJob
-"dev.gyre.stream.routes..", // serves requests with the futures of a handle, and waits for remote jobs
+        "dev.gyre.stream.routes..", // serves requests with the futures of a handle, and waits for remote jobs
         "dev.gyre.stream.connector..", // the threads on which connectors wait for other systems
         "dev.gyre.stream.writeahead..", // waits for the destinations of sinks so that no worker has to
         "dev.gyre.rocksdb..", // keeps working files, which the threads of a process share
@@ -52,8 +52,8 @@ class DeterminismTest {
             "dev.gyre.replica.Replica", // returns futures, and may be called from any thread
             "dev.gyre.replica.ReplicaClient", // likewise
             "dev.gyre.stream.LocalJob", // starts a job on threads, and may be called from any thread
-"dev.gyre.stream.node.NodeHandle", // returns futures, and may be called from any thread
-"dev.gyre.stream.node.NodeCalls", // times out the calls of other threads
+            "dev.gyre.stream.node.NodeHandle", // returns futures, and may be called from any thread
+            "dev.gyre.stream.node.NodeCalls", // times out the calls of other threads
             "dev.gyre.stream.LocalJob$Rehearsal", // starts a warm-up job and waits for it
             "dev.gyre.stream.testing.Patience", // waits for the threads of a source under test
             "dev.gyre.stream.io.FileStat", // compares a file's modification time with the machine's clock

@@ -103,6 +103,11 @@ class MonitoringFilesTest {
     void alertsAreValidAndFireWhenTheyShould() throws Exception {
         promtool("", "check", "rules", "--lint-fatal", ALERTS.toString());
         promtool("", "test", "rules", Project.file("monitoring/alerts-test.yml").toString());
+        promtool(
+                "",
+                "test",
+                "rules",
+                Project.file("monitoring/operator-alerts-test.yml").toString());
     }
 
     @Test

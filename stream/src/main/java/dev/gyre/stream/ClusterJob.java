@@ -1,8 +1,5 @@
 package dev.gyre.stream;
 
-import dev.gyre.stream.node.JobRouter;
-import dev.gyre.stream.routes.RouteService;
-import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
 import dev.gyre.core.host.Flags;
@@ -15,6 +12,7 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.SourceStatus;
+import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.stream.lookup.QueryService;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.node.JobConsole;
@@ -22,11 +20,13 @@ import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobFlags;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
+import dev.gyre.stream.node.JobRouter;
 import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.node.MembershipAdminMessage;
 import dev.gyre.stream.node.MembershipAdminService;
 import dev.gyre.stream.query.Query;
 import dev.gyre.stream.query.QueryResult;
+import dev.gyre.stream.routes.RouteService;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.snapshot.SnapshotStores;
@@ -106,12 +106,12 @@ import java.util.stream.Stream;
 public final class ClusterJob {
     private final JobNode node;
     private final MembershipAdminService membership;
-private final JobHandle handle;
+    private final JobHandle handle;
 
     ClusterJob(JobNode node, MembershipAdminService membership, JobHandle handle) {
         this.node = node;
         this.membership = membership;
-this.handle = handle;
+        this.handle = handle;
     }
 
     /**
@@ -322,17 +322,18 @@ this.handle = handle;
         var jobNode = new Launch(job, settings, JobFlags.in(node.arguments(), Map.of()), "")
                 .embedNode(node, groups, membership);
         var graph = graph(job);
-node.embed(JobControl.class, (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph, records));
-return new ClusterJob(jobNode, membership, serve(node, jobNode, graph));
-}
+        node.embed(
+                JobControl.class, (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph, records));
+        return new ClusterJob(jobNode, membership, serve(node, jobNode, graph));
+    }
 
-/** Serves the queries and the routes of a node's only job, and returns its handle. */
-private static JobHandle serve(NodeContext<?, ?> node, JobNode jobNode, JobControl.JobGraphOk graph) {
-QueryService.embed(node).addDefault(jobNode.queries());
-return RouteService.embed(node).add(JobRouter.DEFAULT, jobNode, graph);
-}
+    /** Serves the queries and the routes of a node's only job, and returns its handle. */
+    private static JobHandle serve(NodeContext<?, ?> node, JobNode jobNode, JobControl.JobGraphOk graph) {
+        QueryService.embed(node).addDefault(jobNode.queries());
+        return RouteService.embed(node).add(JobRouter.DEFAULT, jobNode, graph);
+    }
 
-static MembershipAdminService membership(NodeContext<?, ?> node, RaftGroups<?> groups) {
+    static MembershipAdminService membership(NodeContext<?, ?> node, RaftGroups<?> groups) {
         return node.embed(
                 MembershipAdminMessage.class,
                 (NodeContext<MembershipAdminMessage, Runnable> own) -> new MembershipAdminService(own, groups));
@@ -475,8 +476,8 @@ static MembershipAdminService membership(NodeContext<?, ?> node, RaftGroups<?> g
                 "");
         var jobNode = launch.embedNode(node, groups, membership(node, groups));
         var graph = graph(built);
-serve(node, jobNode, graph);
-return new JobConsole(node, jobNode, graph, records);
+        serve(node, jobNode, graph);
+        return new JobConsole(node, jobNode, graph, records);
     }
 
     static JobControl.JobGraphOk graph(Job job) {
@@ -484,16 +485,16 @@ return new JobConsole(node, jobNode, graph, records);
     }
 
     /**
- * Returns the handle with which to inspect, rescale, suspend, save and await the job. Unlike this object, it may be used
- * from any thread. Its requests fail once this node has shut down.
- *
- * @since 0.3.0
- */
-public JobHandle handle() {
-return handle;
-}
+     * Returns the handle with which to inspect, rescale, suspend, save and await the job. Unlike this object, it may be used
+     * from any thread. Its requests fail once this node has shut down.
+     *
+     * @since 0.3.0
+     */
+    public JobHandle handle() {
+        return handle;
+    }
 
-/**
+    /**
      * Removes a node that will not come back from the job's Raft groups. If it still has work, that is moved to other
      * nodes first. If it was a voter, a spare node is promoted in its place, if there is one. Clients can request the
      * same with <code>{"type":"remove_node","node":"n3"}</code>.

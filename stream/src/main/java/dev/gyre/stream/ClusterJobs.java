@@ -1,6 +1,5 @@
 package dev.gyre.stream;
 
-import dev.gyre.stream.routes.RouteService;
 import dev.gyre.core.NodeContext;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.lookup.QueryService;
@@ -11,6 +10,7 @@ import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobRouter;
 import dev.gyre.stream.node.MembershipAdminService;
+import dev.gyre.stream.routes.RouteService;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -46,7 +46,7 @@ public final class ClusterJobs {
     private final JobRouter<JobControl> clients;
     private final MembershipAdminService membership;
     private final QueryService queries;
-private final RouteService routes;
+    private final RouteService routes;
 
     private ClusterJobs(NodeContext<?, ?> node, RaftGroups<?> groups) {
         this.groups = groups;
@@ -55,7 +55,7 @@ private final RouteService routes;
         this.clients = JobRouter.ofClients(node);
         this.membership = ClusterJob.membership(node, groups);
         this.queries = QueryService.embed(node);
-this.routes = RouteService.embed(node);
+        this.routes = RouteService.embed(node);
     }
 
     /**
@@ -105,9 +105,7 @@ this.routes = RouteService.embed(node);
         JobNode jobNode = nodes.add(
                 name, (NodeContext<JobMessage, JobNode.Signal> own) -> launch.createNode(own, groups, membership));
         var graph = ClusterJob.graph(job);
-clients.add(
-                name,
-                (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph, () -> 0));
+        clients.add(name, (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph, () -> 0));
         if (name.equals(JobRouter.DEFAULT)) {
             queries.addDefault(jobNode.queries());
         } else {

@@ -1,15 +1,9 @@
 package dev.gyre.stream;
 
 import dev.gyre.core.Internal;
-import dev.gyre.stream.routes.MountedJob;
-import dev.gyre.stream.node.StatusRecord;
-import dev.gyre.stream.node.NodeHandle;
-import dev.gyre.stream.handle.JobStatus;
-import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.host.LocalClient;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSender;
 import dev.gyre.core.host.LocalSettings;
@@ -25,6 +19,8 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.handle.JobHandle;
+import dev.gyre.stream.handle.JobStatus;
 import dev.gyre.stream.local.JobLifecycle;
 import dev.gyre.stream.local.Milestone;
 import dev.gyre.stream.local.RehearsalLoad;
@@ -33,9 +29,12 @@ import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.NodeHandle;
+import dev.gyre.stream.node.StatusRecord;
 import dev.gyre.stream.query.Query;
 import dev.gyre.stream.query.QueryMessage;
 import dev.gyre.stream.query.QueryResult;
+import dev.gyre.stream.routes.MountedJob;
 import dev.gyre.stream.snapshot.DirectorySnapshots;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotLocation;
@@ -54,7 +53,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -117,16 +115,15 @@ public final class LocalJob implements JobHandle, AutoCloseable {
 
     private final Job job;
     private final LocalHost host;
-    
+
     private final LocalSender<JobMessage> leader;
     private final Optional<DirectorySnapshots> directory;
     private final Function<Executor, SnapshotStore> stores;
     private final JobLifecycle lifecycle;
-    
-/** The leader's handle, which exists before the job is returned to its caller. */
-private final CompletableFuture<NodeHandle> handle = new CompletableFuture<>();
 
-    
+    /** The leader's handle, which exists before the job is returned to its caller. */
+    private final CompletableFuture<NodeHandle> handle = new CompletableFuture<>();
+
     private volatile boolean isClosed;
     private volatile @Nullable JobException permanentFailure;
 
@@ -304,7 +301,7 @@ private final CompletableFuture<NodeHandle> handle = new CompletableFuture<>();
         var local = settings.data.map(LocalSettings.defaults()::dataIn).orElse(LocalSettings.defaults());
         host = LocalHost.of(settings.maxWorkers, local);
         host.onFailure(failure -> lifecycle.workerStopped(failure.nodeId(), failure.cause()));
-        
+
         leader = host.sender(LEADER, JobMessage.class);
         // Start the leader last: a node that it cannot reach at first is not contacted again for seconds.
         for (var id : host.nodeIds().reversed()) {
@@ -590,27 +587,20 @@ private final CompletableFuture<NodeHandle> handle = new CompletableFuture<>();
         return Optional.<RuntimeException>ofNullable(permanentFailure).or(lifecycle::transientFailure);
     }
 
-    
+    @Override
+    public CompletableFuture<Answer> savepoint(Path folder) {
+        return handle.join().savepoint(folder);
+    }
 
-    
+    @Override
+    public CompletableFuture<Answer> savepoint(SnapshotLocation location) {
+        return handle.join().savepoint(location);
+    }
 
-    
-
-@Override
-public CompletableFuture<Answer> savepoint(Path folder) {
-return handle.join().savepoint(folder);
-}
-
-@Override
-public CompletableFuture<Answer> savepoint(SnapshotLocation location) {
-return handle.join().savepoint(location);
-}
-
-@Override
-public CompletableFuture<Answer> deleteSavepoint(SnapshotLocation location) {
-return handle.join().deleteSavepoint(location);
-}
-
+    @Override
+    public CompletableFuture<Answer> deleteSavepoint(SnapshotLocation location) {
+        return handle.join().deleteSavepoint(location);
+    }
 
     /**
      * Reports what another version of this job would keep, migrate, drop or refuse if it resumed from the last committed
@@ -670,50 +660,43 @@ return handle.join().deleteSavepoint(location);
         });
     }
 
-    
+    @Override
+    public CompletableFuture<Answer> snapshot() {
+        return handle.join().snapshot();
+    }
 
     @Override
-public CompletableFuture<Answer> snapshot() {
-return handle.join().snapshot();
-}
+    public CompletableFuture<Answer> suspend() {
+        return handle.join().suspend();
+    }
 
-@Override
-public CompletableFuture<Answer> suspend() {
-return handle.join().suspend();
-}
+    @Override
+    public CompletableFuture<Answer> resume() {
+        return handle.join().resume();
+    }
 
-@Override
-public CompletableFuture<Answer> resume() {
-return handle.join().resume();
-}
+    @Override
+    public CompletableFuture<Answer> rescale(int workers) {
+        return handle.join().rescale(workers);
+    }
 
-@Override
-public CompletableFuture<Answer> rescale(int workers) {
-return handle.join().rescale(workers);
-}
-
-
-/**
+    /**
      * Moves the job onto specific workers. Otherwise it behaves like {@link #rescale(int)}.
      *
      * @param workers distinct worker numbers, each from 0 to {@code maxWorkers - 1}
      */
     public CompletableFuture<Answer> rescale(List<Integer> workers) {
         return handle.join().ask(id -> new Request.RescaleOnto(id, workers));
-}
+    }
 
-@Override
-public CompletableFuture<Answer> rescaleOnto(List<String> nodes) {
-return handle.join().rescaleOnto(nodes);
-}
-
-    
-
-    
+    @Override
+    public CompletableFuture<Answer> rescaleOnto(List<String> nodes) {
+        return handle.join().rescaleOnto(nodes);
+    }
 
     /**
      * Requests a part of the {@linkplain #fetchStatus status}: the phase, the numbers of the workers, the last committed
- * snapshot, and notices such as counts of dropped records.
+     * snapshot, and notices such as counts of dropped records.
      *
      * <pre>{@code
      * if (running.status().join() instanceof Answer.Standing status) {
@@ -725,41 +708,40 @@ return handle.join().rescaleOnto(nodes);
      */
     public CompletableFuture<Answer> status() {
         return handle.join().ask(Request.Status::new);
-}
-
-@Override
-public CompletableFuture<Outcome<JobStatus>> fetchStatus() {
-return handle.join().fetchStatus();
-}
-
-/** Adds the job's latest failure to a status, because a restart would otherwise go unnoticed. */
-private StatusRecord withFailure(StatusRecord status) {
-return failure().map(failure -> status.withFailure(
-failure instanceof JobException || status.notices().contains(failure.getMessage())
-? String.valueOf(failure.getMessage())
-: "a worker failed, and the job restarted from its last snapshot: " + failure,
-failure instanceof JobException)).orElse(status);
-}
-
-@Override
-public CompletableFuture<Outcome<JobStatus>> whenStopped() {
-return handle.join().whenStopped();
-}
-
-@Override
-public CompletableFuture<Outcome<JobMetrics>> fetchMetrics() {
-return handle.join().fetchMetrics();
-}
-
-    
+    }
 
     @Override
-public <T> CompletableFuture<Outcome<QueryResult<T>>> query(Query<T> query) {
-return handle.join().query(query);
-}
+    public CompletableFuture<Outcome<JobStatus>> fetchStatus() {
+        return handle.join().fetchStatus();
+    }
 
+    /** Adds the job's latest failure to a status, because a restart would otherwise go unnoticed. */
+    private StatusRecord withFailure(StatusRecord status) {
+        return failure()
+                .map(failure -> status.withFailure(
+                        failure instanceof JobException || status.notices().contains(failure.getMessage())
+                                ? String.valueOf(failure.getMessage())
+                                : "a worker failed, and the job restarted from its last snapshot: " + failure,
+                        failure instanceof JobException))
+                .orElse(status);
+    }
 
-/**
+    @Override
+    public CompletableFuture<Outcome<JobStatus>> whenStopped() {
+        return handle.join().whenStopped();
+    }
+
+    @Override
+    public CompletableFuture<Outcome<JobMetrics>> fetchMetrics() {
+        return handle.join().fetchMetrics();
+    }
+
+    @Override
+    public <T> CompletableFuture<Outcome<QueryResult<T>>> query(Query<T> query) {
+        return handle.join().query(query);
+    }
+
+    /**
      * Answers a query that an untrusted client has sent, as a node of a cluster does: in JSON, and only for operators that
      * are {@linkplain Job.Flow#queryable declared queryable}. The request's job is ignored.
      *
@@ -786,16 +768,16 @@ return handle.join().query(query);
     }
 
     /**
- * Internal. Returns the job as its HTTP routes see it.
- *
- * @hidden
- */
-@Internal
-public MountedJob mounted() {
-return new MountedJob(handle.join(), job::describe, job::toSvg, List.of(""));
-}
+     * Internal. Returns the job as its HTTP routes see it.
+     *
+     * @hidden
+     */
+    @Internal
+    public MountedJob mounted() {
+        return new MountedJob(handle.join(), job::describe, job::toSvg, List.of(""));
+    }
 
-/**
+    /**
      * Stops the job without taking a snapshot, and waits for its threads to end. A durable job resumes from its last
      * committed snapshot when it is started again; any other job loses its state. To stop without having to process any
      * record twice, wait for {@link #suspend} first.

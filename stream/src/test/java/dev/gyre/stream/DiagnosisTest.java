@@ -3,19 +3,16 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import dev.gyre.core.Service;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.ClusterScript.Nothing;
-import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
-import dev.gyre.stream.control.Answer;
-import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.Diagnosis;
@@ -66,20 +63,26 @@ class DiagnosisTest {
     }
 
     private static Job counting(LongUnaryOperator key, Sink<Long> sink, String... partitions) {
-        return Job.named("counts", 16, flow -> flow.source("numbers", new Counting(List.of(partitions)))
-                .assignMillis(number -> 1_700_000_000_000L + number)
-                .inOrder()
-                .keyBy("key", key::applyAsLong)
-                .fold("count", 0L, (count, number) -> count + 1)
-                .values()
-                .sink("out", sink));
+        return Job.named(
+                "counts",
+                16,
+                flow -> flow.source("numbers", new Counting(List.of(partitions)))
+                        .assignMillis(number -> 1_700_000_000_000L + number)
+                        .inOrder()
+                        .keyBy("key", key::applyAsLong)
+                        .fold("count", 0L, (count, number) -> count + 1)
+                        .values()
+                        .sink("out", sink));
     }
 
     /** Runs a job, and then asks each live node for a route. */
     private void play(Job job, int seconds, String route, Consumer<SimulationRun<Nothing>> script) {
         Simulation.<Nothing, Void>of(Nothing.class, node -> {
                     var settings = ClusterJob.Settings.workers(3).restarts(1);
-                    handles.put(node.nodeId(), ClusterJob.embed(node, RaftGroups.embed(node), job, settings).handle());
+                    handles.put(
+                            node.nodeId(),
+                            ClusterJob.embed(node, RaftGroups.embed(node), job, settings)
+                                    .handle());
                     return (event, network) -> {};
                 })
                 .faults(Set.of())
@@ -90,8 +93,11 @@ class DiagnosisTest {
                     clock = run::nowNanos;
                     script.accept(run);
                     var client = run.client(RouteMessage.class);
-                    run.after(Duration.ofSeconds(seconds), () -> NODES.forEach(node -> client.call(node, JobRoute.get(route), Duration.ofMillis(500))
-                            .whenDone(outcome -> outcome.map(reply -> diagnoses.add(decode((RouteReply) reply))))));
+                    run.after(
+                            Duration.ofSeconds(seconds),
+                            () -> NODES.forEach(node -> client.call(node, JobRoute.get(route), Duration.ofMillis(500))
+                                    .whenDone(outcome ->
+                                            outcome.map(reply -> diagnoses.add(decode((RouteReply) reply))))));
                     run.after(Duration.ofSeconds(seconds + 1), run::finish);
                 });
     }
@@ -103,20 +109,28 @@ class DiagnosisTest {
     @Test
     void hotKeyAndStoppedPartitionAreNamed() {
         // Every fourth record has the key -1. A sample with a fixed distance would see only that key, or never.
-        play(counting(number -> number % 4 == 0 ? -1 : number, Sinks.forEach(count -> {}), "a", "b", "stopped"), 9, "/diagnosis", run -> {});
+        play(
+                counting(number -> number % 4 == 0 ? -1 : number, Sinks.forEach(count -> {}), "a", "b", "stopped"),
+                9,
+                "/diagnosis",
+                run -> {});
 
         assertThat(diagnoses).hasSize(3).allSatisfy(diagnosis -> {
             assertThat(diagnosis.keys()).singleElement().satisfies(key -> {
                 assertThat(key.key()).isEqualTo("-1");
                 assertThat(key.operator()).isEqualTo("\"count\"");
-                assertThat(key.share()).as("beside a third of the other records").isCloseTo(0.5, within(0.15));
+                assertThat(key.share())
+                        .as("beside a third of the other records")
+                        .isCloseTo(0.5, within(0.15));
             });
             assertThat(diagnosis.partitions()).singleElement().satisfies(slowest -> {
                 assertThat(slowest.partition()).isEqualTo("stopped");
                 assertThat(slowest.timeMillis()).contains(1_700_000_000_099L);
                 assertThat(slowest.newestMillis().orElseThrow()).isGreaterThan(1_700_000_000_500L);
             });
-            assertThat(diagnosis.snapshots()).hasSizeGreaterThan(4).allMatch(snapshot -> snapshot.bytes().orElseThrow() > 0);
+            assertThat(diagnosis.snapshots())
+                    .hasSizeGreaterThan(4)
+                    .allMatch(snapshot -> snapshot.bytes().orElseThrow() > 0);
             assertThat(diagnosis.failures()).isEmpty();
         });
     }
@@ -133,25 +147,46 @@ class DiagnosisTest {
     @Test
     void exceptionAtOneNodeIsKnownAtAllWithItsStack() {
         var stopped = new ArrayList<String>();
-        play(failingAtOneWorker(), 30, "/diagnosis", run -> run.after(Duration.ZERO, () -> handles.forEach((node, handle) -> {
-            var unused = handle.whenStopped().thenAccept(status -> stopped.add(status.orThrow().failure().orElse("")));
-        })));
+        play(
+                failingAtOneWorker(),
+                30,
+                "/diagnosis",
+                run -> run.after(
+                        Duration.ZERO,
+                        () -> handles.forEach((node, handle) -> {
+                            var unused = handle.whenStopped()
+                                    .thenAccept(status -> stopped.add(
+                                            status.orThrow().failure().orElse("")));
+                        })));
 
         assertThat(stopped).hasSize(3).allMatch(reason -> reason.contains("No restarts are left"));
-        assertThat(diagnoses).hasSize(3).allSatisfy(diagnosis -> assertThat(diagnosis.failures()).hasSize(2).allSatisfy(failure -> {
-            assertThat(failure.node()).contains("n1");
-            assertThat(failure.reason()).contains("\"out\"", "out of <order>");
-            assertThat(failure.stackTrace().orElseThrow()).contains("\tat " + DiagnosisTest.class.getName() + ".lambda$failingAtOneWorker");
-        }));
+        assertThat(diagnoses)
+                .hasSize(3)
+                .allSatisfy(diagnosis -> assertThat(diagnosis.failures())
+                        .hasSize(2)
+                        .allSatisfy(failure -> {
+                            assertThat(failure.node()).contains("n1");
+                            assertThat(failure.reason()).contains("\"out\"", "out of <order>");
+                            assertThat(failure.stackTrace().orElseThrow())
+                                    .contains("\tat " + DiagnosisTest.class.getName() + ".lambda$failingAtOneWorker");
+                        }));
     }
 
     @Test
     void historyHasNeitherKeysNorStacks() {
         play(failingAtOneWorker(), 8, "/history", run -> {});
-        assertThat(diagnoses).hasSize(3).allSatisfy(diagnosis -> assertThat(diagnosis.failures()).isNotEmpty().allMatch(failure -> failure.stackTrace().isEmpty()));
+        assertThat(diagnoses)
+                .hasSize(3)
+                .allSatisfy(diagnosis -> assertThat(diagnosis.failures())
+                        .isNotEmpty()
+                        .allMatch(failure -> failure.stackTrace().isEmpty()));
 
         diagnoses.clear();
-        play(counting(number -> 0, Sinks.forEach(count -> {}), "a"), 8, "/history", run -> run.after(Duration.ofSeconds(4), () -> run.inject(new Fault.Crash("n2"))));
+        play(
+                counting(number -> 0, Sinks.forEach(count -> {}), "a"),
+                8,
+                "/history",
+                run -> run.after(Duration.ofSeconds(4), () -> run.inject(new Fault.Crash("n2"))));
         assertThat(diagnoses).hasSize(2).allSatisfy(diagnosis -> {
             assertThat(diagnosis.keys()).isEmpty();
             assertThat(diagnosis.failures()).singleElement().hasFieldOrPropertyWithValue("reason", "worker 2 is lost");
@@ -165,7 +200,9 @@ class DiagnosisTest {
 
             @Override
             public void write(Long count, long time) {
-                readyAtNanos = clock.getAsLong() < 5e9 ? 0 : clock.getAsLong() + Duration.ofSeconds(2).toNanos();
+                readyAtNanos = clock.getAsLong() < 5e9
+                        ? 0
+                        : clock.getAsLong() + Duration.ofSeconds(2).toNanos();
             }
 
             @Override

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.function.Function;
 
@@ -21,7 +22,7 @@ import java.util.function.Function;
  * <ul>
  * <li>{@code GYRE_OPERATOR_NAMESPACE}: the namespace in which the operator runs.
  * <li>{@code GYRE_OPERATOR_WATCH}: the namespaces of its jobs, separated by commas.
- * <li>{@code GYRE_OPERATOR_PROBES}: the {@code HOST:PORT} at which it serves {@code /health/live}.
+ * <li>{@code GYRE_OPERATOR_PROBES}: the {@code HOST:PORT} at which it serves {@code /health/live} and {@code /metrics}.
  * </ul>
  */
 public final class GyreOperator {
@@ -54,22 +55,31 @@ public final class GyreOperator {
                 .withReconciliationTerminationTimeout(STOP_TIMEOUT));
         // By default the SDK gives up after five attempts, and an outage of the API server would end a job's polling.
         var retry = new GenericRetry().withoutMaxAttempts().setMaxInterval(MAX_RETRY_PAUSE.toMillis());
+        var reconciler = new JobReconciler(client, namespace, addressOf);
         operator.register(
-                new JobReconciler(client, namespace, addressOf),
-                settings -> settings.settingNamespaces(watched).withRetry(retry));
+                reconciler, settings -> settings.settingNamespaces(watched).withRetry(retry));
         operator.installShutdownHook(STOP_TIMEOUT);
         operator.start();
-        serveProbe(new InetSocketAddress(probes.getHost(), probes.getPort()), operator.getRuntimeInfo());
+        serve(new InetSocketAddress(probes.getHost(), probes.getPort()), operator.getRuntimeInfo(), reconciler);
     }
 
-    /** Fails the probe when a watch has broken down, because the operator would no longer see changes. */
-    private static void serveProbe(InetSocketAddress address, RuntimeInfo runtime) throws IOException {
+    /** Serves the metrics, and a probe that fails when a watch has broken down and changes would go unseen. */
+    private static void serve(InetSocketAddress address, RuntimeInfo runtime, JobReconciler reconciler)
+            throws IOException {
         var server = HttpServer.create(address, 0);
         server.createContext("/health/live", exchange -> {
             try (exchange) {
                 boolean healthy = runtime.allEventSourcesAreHealthy();
                 exchange.sendResponseHeaders(
                         healthy ? HttpURLConnection.HTTP_OK : HttpURLConnection.HTTP_UNAVAILABLE, -1);
+            }
+        });
+        server.createContext("/metrics", exchange -> {
+            try (exchange) {
+                byte[] text = reconciler.scrape().getBytes(StandardCharsets.UTF_8);
+                exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
+                exchange.sendResponseHeaders(HttpURLConnection.HTTP_OK, text.length);
+                exchange.getResponseBody().write(text);
             }
         });
         server.start();

@@ -9,6 +9,7 @@ import dev.gyre.operator.kube.Manifests;
 import dev.gyre.operator.kube.Workload;
 import dev.gyre.operator.plan.JobState;
 import dev.gyre.operator.plan.Observation;
+import dev.gyre.operator.plan.PeriodicSavepoints;
 import dev.gyre.operator.plan.Planner;
 import dev.gyre.operator.plan.PodState;
 import dev.gyre.operator.plan.Statuses;
@@ -41,6 +42,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Observes a job, publishes its status, and carries out the one step that the {@link Planner} chooses. */
 @ControllerConfiguration
@@ -55,6 +57,8 @@ final class JobReconciler implements Reconciler<GyreJob> {
     /** The fewest measurements with which the autoscaler can fill its window. */
     private static final int SAMPLES_PER_WINDOW = 4;
 
+    private static final int UID_CHARS = 8;
+
     private static final DateTimeFormatter SAVEPOINT_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
@@ -62,6 +66,8 @@ final class JobReconciler implements Reconciler<GyreJob> {
     private final String operatorNamespace;
     private final Function<Pod, InetSocketAddress> addressOf;
     private final Autoscalers autoscalers = new Autoscalers();
+    private final OperatorMetrics metrics = new OperatorMetrics();
+    private volatile Supplier<List<GyreJob>> jobs = List::of;
 
     JobReconciler(KubernetesClient client, String operatorNamespace, Function<Pod, InetSocketAddress> addressOf) {
         this.client = client;
@@ -71,6 +77,7 @@ final class JobReconciler implements Reconciler<GyreJob> {
 
     @Override
     public List<EventSource<?, GyreJob>> prepareEventSources(EventSourceContext<GyreJob> context) {
+        jobs = () -> context.getPrimaryCache().list().toList();
         var pods = InformerEventSourceConfiguration.from(Pod.class, GyreJob.class)
                 .withLabelSelector(Manifests.JOB_LABEL)
                 .withNamespacesInheritedFromController()
@@ -91,12 +98,20 @@ final class JobReconciler implements Reconciler<GyreJob> {
         return UpdateControl.<GyreJob>noUpdate().rescheduleAfter(tryStep(job));
     }
 
+    /** Returns the meters of the operator and of its jobs, in the text format of Prometheus. */
+    String scrape() {
+        return metrics.scrape(jobs.get());
+    }
+
     /** Returns the pause before the next step. */
     private Duration tryStep(GyreJob job) {
         var resource = new JobResource(client, job);
         var statuses = new Statuses(job.getMetadata().getGeneration(), Instant.now());
+        Workload workload = null;
         try {
-            return pauseAfter(step(job, resource, statuses), job.getSpec());
+            job.getSpec().rolloutPolicy(); // refuses an outdated definition before anything is changed
+            workload = new Workload(client, job, new Manifests(job, operatorNamespace), Instant.now());
+            return pauseAfter(step(job, resource, workload, statuses), job.getSpec());
         } catch (IOException | GeneralSecurityException | KubernetesClientException | IllegalArgumentException e) {
             if (e instanceof KubernetesClientException api && api.getCode() == HttpURLConnection.HTTP_CONFLICT) {
                 return AFTER_ACTION; // the observation was outdated
@@ -104,16 +119,18 @@ final class JobReconciler implements Reconciler<GyreJob> {
             var message = e instanceof KubernetesClientException api && api.getStatus() != null
                     ? api.getStatus().getMessage()
                     : e.getMessage();
-            resource.publish(statuses.failed(resource.status(), message == null ? e.toString() : message));
+            var reason = message == null ? e.toString() : message;
+            metrics.failed();
+            resource.publish(
+                    workload == null
+                            ? statuses.unobserved(resource.status(), reason)
+                            : statuses.failed(resource.status(), reason));
             return AFTER_FAILURE;
         }
     }
 
-    private Step step(GyreJob job, JobResource resource, Statuses statuses)
+    private Step step(GyreJob job, JobResource resource, Workload workload, Statuses statuses)
             throws IOException, GeneralSecurityException {
-        job.getSpec().rolloutPolicy(); // refuses an outdated definition before anything is changed
-        var manifests = new Manifests(job, operatorNamespace);
-        var workload = new Workload(client, job, manifests, Instant.now());
         var pods = workload.observe(Instant.now());
         Optional<JobClient> nodes = Optional.empty();
         var silence = "";
@@ -138,10 +155,20 @@ final class JobReconciler implements Reconciler<GyreJob> {
                 Instant.now());
 
         var step = Planner.next(seen);
-        resource.publish(statuses.during(seen, step, manifests.selector()));
+        resource.publish(statuses.during(seen, step, workload.selector()));
         if (step instanceof Step.Action action) {
             perform(action, resource, workload, nodes);
+            metrics.performed(action);
             resource.publish(statuses.succeeded(resource.status()));
+        } else {
+            var contact = nodes;
+            PeriodicSavepoints.due(seen).ifPresent(schedule -> {
+                // Jobs of the same name, in other namespaces or at other times, may share the location.
+                var name = job.getMetadata().getName() + "-"
+                        + job.getMetadata().getUid().substring(0, UID_CHARS);
+                PeriodicSavepoints.take(
+                        seen, newLocation(schedule.location(), name), contact.orElseThrow(), resource::publish);
+            });
         }
         return step;
     }
@@ -189,10 +216,13 @@ final class JobReconciler implements Reconciler<GyreJob> {
         }
     }
 
-    /** Each attempt has its own location, because an interrupted one may have left objects behind. */
+    /** Returns a location for one attempt, because an interrupted one may have left objects behind. */
+    private static String newLocation(String parent, String name) {
+        return parent.replaceFirst("/*$", "/") + name + "-" + SAVEPOINT_TIME.format(Instant.now());
+    }
+
     private static JobStatus.Savepoint savepoint(JobSpec.Savepoint request, JobClient nodes) throws IOException {
-        var location = request.location().replaceFirst("/*$", "/") + request.name() + "-"
-                + SAVEPOINT_TIME.format(Instant.now());
+        var location = newLocation(request.location(), request.name());
         return nodes.savepoint(location)
                 .map(reason -> JobStatus.Savepoint.failed(request.name(), reason))
                 .orElse(JobStatus.Savepoint.completed(request.name(), location));

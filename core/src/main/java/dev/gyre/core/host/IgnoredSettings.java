@@ -95,6 +95,8 @@ final class IgnoredSettings {
     /** Only warns, since other software sets such variables too: Kubernetes does for a service named gyre. */
     private void checkVariables(Set<String> names) {
         var known = HostFlag.settings().stream().map(HostFlag::name).toList();
+        // Whoever sets these, as the operator for Kubernetes does, is starting ClusterJob.run.
+        boolean isJob = names.contains("GYRE_FOUNDERS") || names.contains("GYRE_JOB_VERSION");
         for (var name : new TreeSet<>(names)) {
             if (name.regionMatches(true, 0, "GYRE_", 0, 5)
                     && !(name.startsWith("GYRE_") && known.contains(name.substring(5)))) {
@@ -108,7 +110,7 @@ final class IgnoredSettings {
                 nearest.ifPresent(meant ->
                         warnings.add("the variable " + name + " is ignored; did you mean GYRE_" + meant + "?"));
                 HostFlag.of("--" + name.substring(5).toLowerCase(Locale.ROOT).replace('_', '-'))
-                        .filter(flag -> flag.scope() == Scope.SERVICE)
+                        .filter(flag -> flag.scope() == Scope.SERVICE && !(flag == HostFlag.JOIN && isJob))
                         .ifPresent(flag -> warnings.add("the variable " + name
                                 + (flag == HostFlag.JOIN
                                         ? " is read only by ClusterJob.run; otherwise"

@@ -106,7 +106,7 @@ final class AccessControl {
             return checkRole(sender, type, required);
         }
         var payload = request.get();
-if (port.authorizer().allows(sender, required, payload instanceof Alias alias ? alias.standsFor() : payload)) {
+        if (port.authorizer().allows(sender, required, payload instanceof Alias alias ? alias.standsFor() : payload)) {
             return null;
         }
         var byRole = checkRole(sender, type, required);

@@ -24,7 +24,8 @@ function lag(input) {
 }
 
 function bar(share) {
-  return create("span", "bar", Object.assign(document.createElement("meter"), { value: share }), percent(share));
+  const meter = Object.assign(document.createElement("meter"), { value: share, high: 0.9, optimum: 0 });
+  return create("span", "bar", meter, percent(share));
 }
 
 function showFigures(status, { snapshots, recoveries }) {
@@ -153,10 +154,14 @@ async function fetchDiagnosis(get) {
   }
 }
 
-function describe(status, metrics) {
+function describe(status, metrics, { failures, snapshots }) {
   if (status.failure) return { state: "has failed", isBad: true };
   if (!status.hasQuorum) return { state: "has no leader", isBad: true };
   if (status.isSnapshotOverdue) return { state: "commits nothing", isBad: true };
+  const committed = snapshots.find((one) => one.abortedBecause == null);
+  if (status.phase === "RUNNING" && failures.length > 0 && !(committed?.epochMillis > failures[0].epochMillis)) {
+    return { state: "has committed nothing since its last failure", isBad: true };
+  }
   const phase = status.phase.toLowerCase();
   return { state: `is ${phase}${status.isRescaling ? " and rescaling" : bottleneck(metrics) ? ", backpressured" : ""}`, isBad: false };
 }
@@ -180,5 +185,5 @@ export async function showJob() {
   showInput(status.sources, metrics.partitions, diagnosis.partitions);
   showSnapshots(diagnosis.snapshots);
   element("job").hidden = false;
-  return { title: metrics.job, notices: status.notices, ...describe(status, metrics) };
+  return { title: metrics.job, notices: status.notices, ...describe(status, metrics, diagnosis) };
 }

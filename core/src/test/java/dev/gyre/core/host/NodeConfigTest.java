@@ -159,6 +159,17 @@ class NodeConfigTest {
     }
 
     @Test
+    void joinVariableGivesAWarningUnlessTheNodeIsLaunchedAsAJob() {
+        assertThat(NodeConfig.read(words(SERVER), Map.of("GYRE_JOIN", "true")).check())
+                .singleElement()
+                .asString()
+                .contains("use the flag --join");
+        assertThat(NodeConfig.read(words(SERVER), Map.of("GYRE_JOIN", "true", "GYRE_FOUNDERS", "n0"))
+                        .check())
+                .isEmpty();
+    }
+
+    @Test
     void misspeltVariableGivesAWarningAndOthersDoNot() {
         var environment =
                 Map.of("GYRE_DATADIR", "d", "GYRE_JAVA", "j", "GYRE_TOKEN", "t", "GYRE_JOB", "j", "GYRE_HOME", "h");

@@ -1,29 +1,26 @@
 package dev.gyre.maelstrom.cli;
 
-import java.util.function.ToIntFunction;
-import dev.gyre.stream.control.JobPhase;
-import dev.gyre.stream.snapshot.SnapshotLocation;
-import dev.gyre.stream.query.QueryMessage;
-import dev.gyre.stream.node.NodeHandle;
-import dev.gyre.stream.node.StatusRecord;
-import dev.gyre.stream.routes.RouteReply;
-import dev.gyre.stream.routes.Replies;
-import dev.gyre.stream.routes.RemoteJob;
-import dev.gyre.stream.routes.JobRoute;
-import dev.gyre.stream.http.JobClient;
-import dev.gyre.core.ErrorCode;
-import dev.gyre.core.RpcError;
-import dev.gyre.core.Outcome;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.maelstrom.json.Json;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.control.Answer;
-import dev.gyre.stream.control.Request;
-import dev.gyre.stream.control.SourceStatus;
+import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.http.JobClient;
+import dev.gyre.stream.node.NodeHandle;
+import dev.gyre.stream.node.StatusRecord;
+import dev.gyre.stream.query.QueryMessage;
+import dev.gyre.stream.routes.JobRoute;
+import dev.gyre.stream.routes.RemoteJob;
+import dev.gyre.stream.routes.Replies;
+import dev.gyre.stream.routes.RouteReply;
+import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -33,9 +30,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -163,13 +159,13 @@ public final class JobCommand {
     }
 
     private static String hint(ErrorCode code) {
-if (code.equals(ErrorCode.UNAUTHENTICATED)) {
-return " (see --token-file, " + ClientCredentials.TOKEN_VARIABLE + " and --tls-cert in job --help)";
-}
-return code.equals(ErrorCode.NODE_NOT_FOUND) ? " (see --at and " + ENVIRONMENT + " in job --help)" : "";
-}
+        if (code.equals(ErrorCode.UNAUTHENTICATED)) {
+            return " (see --token-file, " + ClientCredentials.TOKEN_VARIABLE + " and --tls-cert in job --help)";
+        }
+        return code.equals(ErrorCode.NODE_NOT_FOUND) ? " (see --at and " + ENVIRONMENT + " in job --help)" : "";
+    }
 
-private int usage(@Nullable String problem) {
+    private int usage(@Nullable String problem) {
         console.note("job: " + problem);
         return USAGE;
     }
@@ -184,24 +180,29 @@ private int usage(@Nullable String problem) {
             description = "Shows the phase of the job and its workers.",
             mixinStandardHelpOptions = true)
     int status() {
-        return print(request(client(), JobRoute.get("/status")), reply -> table(Replies.status(reply).orThrow()));
-}
+        return print(
+                request(client(), JobRoute.get("/status")),
+                reply -> table(Replies.status(reply).orThrow()));
+    }
 
-@Command(
-name = "await",
-description = "Waits until the job has completed, is suspended or has failed, and shows its status. The exit code is 0 only if it has completed.",
-mixinStandardHelpOptions = true)
-int await() {
-var client = client();
-while (true) {
-var reply = request(client, JobRoute.get("/await"));
-var status = Replies.status(reply).orThrow();
-if (status.hasStopped()) {
-print(reply, last -> table(status));
-return status.phase() == JobPhase.COMPLETE ? DONE : failed(status.failure().orElse("the job is suspended"));
-}
-}
-}
+    @Command(
+            name = "await",
+            description =
+                    "Waits until the job has completed, is suspended or has failed, and shows its status. The exit code is 0 only if it has completed.",
+            mixinStandardHelpOptions = true)
+    int await() {
+        var client = client();
+        while (true) {
+            var reply = request(client, JobRoute.get("/await"));
+            var status = Replies.status(reply).orThrow();
+            if (status.hasStopped()) {
+                print(reply, last -> table(status));
+                return status.phase() == JobPhase.COMPLETE
+                        ? DONE
+                        : failed(status.failure().orElse("the job is suspended"));
+            }
+        }
+    }
 
     @Command(
             name = "snapshot",
@@ -219,18 +220,29 @@ return status.phase() == JobPhase.COMPLETE ? DONE : failed(status.failure().orEl
     int savepoint(
             @Parameters(
                             paramLabel = "FOLDER",
-                            description = "The folder to create, on the machine that serves the request, or an s3:// URL.") String folder) {
-return change(JobRoute.post("/savepoint").with("folder", place(folder)));
-}
+                            description =
+                                    "The folder to create, on the machine that serves the request, or an s3:// URL.")
+                    String folder) {
+        return change(JobRoute.post("/savepoint").with("folder", place(folder)));
+    }
 
-@Command(name = "delete-savepoint", description = "Deletes a savepoint, and nothing else in its folder.", mixinStandardHelpOptions = true)
-int deleteSavepoint(@Parameters(paramLabel = "FOLDER", description = "Its folder, on the machine that serves the request, or its s3:// URL.") String folder) {
-return change(JobRoute.post("/delete-savepoint").with("folder", place(folder)));
-}
+    @Command(
+            name = "delete-savepoint",
+            description = "Deletes a savepoint, and nothing else in its folder.",
+            mixinStandardHelpOptions = true)
+    int deleteSavepoint(
+            @Parameters(
+                            paramLabel = "FOLDER",
+                            description = "Its folder, on the machine that serves the request, or its s3:// URL.")
+                    String folder) {
+        return change(JobRoute.post("/delete-savepoint").with("folder", place(folder)));
+    }
 
-private static String place(String folder) {
-return SnapshotLocation.isUrl(folder) ? folder : Path.of(folder).toAbsolutePath().toString();
-}
+    private static String place(String folder) {
+        return SnapshotLocation.isUrl(folder)
+                ? folder
+                : Path.of(folder).toAbsolutePath().toString();
+    }
 
     @Command(
             name = "rescale",
@@ -243,17 +255,21 @@ return SnapshotLocation.isUrl(folder) ? folder : Path.of(folder).toAbsolutePath(
                             names = "--onto",
                             paramLabel = "WORKER",
                             split = ",",
-                            description = "The worker numbers or the nodes to run on, for example --onto 0,2 or --onto n0,n2.") @Nullable List<String> onto) {
+                            description =
+                                    "The worker numbers or the nodes to run on, for example --onto 0,2 or --onto n0,n2.")
+                    @Nullable List<String> onto) {
         if ((workers == null) == (onto == null)) {
             throw new UsageError("rescale needs either a number of workers (job rescale 4) or a list of workers (job"
                     + " rescale --onto 0,2)");
         }
         if (onto != null) {
-            long numbers = onto.stream().filter(worker -> worker.matches("-?\\d+")).count();
-if (numbers > 0 && numbers < onto.size()) {
-throw new UsageError("--onto takes either worker numbers or the names of nodes, but was " + String.join(",", onto));
-}
-return change(JobRoute.post("/rescale").with(numbers > 0 ? "onto" : "nodes", onto));
+            long numbers =
+                    onto.stream().filter(worker -> worker.matches("-?\\d+")).count();
+            if (numbers > 0 && numbers < onto.size()) {
+                throw new UsageError(
+                        "--onto takes either worker numbers or the names of nodes, but was " + String.join(",", onto));
+            }
+            return change(JobRoute.post("/rescale").with(numbers > 0 ? "onto" : "nodes", onto));
         }
         if (workers == null || workers < 1) {
             throw new UsageError("rescale " + workers + ": the number of workers must be at least 1");
@@ -300,19 +316,22 @@ return change(JobRoute.post("/rescale").with(numbers > 0 ? "onto" : "nodes", ont
                 Json.body("remove_node").put("node", node), reply -> console.print("done: " + node + " is removed"));
     }
 
-private int askCluster(ObjectNode message, Consumer<JsonNode> printer) {
-var outcome = client().askCluster(message, NodeHandle.TIMEOUT).join();
-if (isJson) {
-console.print(switch (outcome) {
-case Outcome.Ok<JsonNode>(var reply) -> reply.toString();
-case Outcome.Failed<JsonNode>(var error) -> RouteReply.problem(error).body().strip();
-case Outcome.Unknown<JsonNode>(var error) -> RouteReply.problem(error).body().strip();
-});
-return outcome instanceof Outcome.Ok ? DONE : FAILED;
-}
-printer.accept(outcome.orThrow());
-return DONE;
-}
+    private int askCluster(ObjectNode message, Consumer<JsonNode> printer) {
+        var outcome = client().askCluster(message, NodeHandle.TIMEOUT).join();
+        if (isJson) {
+            console.print(
+                    switch (outcome) {
+                        case Outcome.Ok<JsonNode>(var reply) -> reply.toString();
+                        case Outcome.Failed<JsonNode>(var error) ->
+                            RouteReply.problem(error).body().strip();
+                        case Outcome.Unknown<JsonNode>(var error) ->
+                            RouteReply.problem(error).body().strip();
+                    });
+            return outcome instanceof Outcome.Ok ? DONE : FAILED;
+        }
+        printer.accept(outcome.orThrow());
+        return DONE;
+    }
 
     private static String names(JsonNode array) {
         var names = new ArrayList<String>();
@@ -345,11 +364,11 @@ return DONE;
             throw new UsageError("graph does not support --json; it prints text, or SVG with --svg");
         }
         var reply = request(client(), JobRoute.get(isDrawing ? "/graph.svg" : "/graph"));
-console.print(Replies.text(reply).orThrow().stripTrailing());
-return DONE;
-}
+        console.print(Replies.text(reply).orThrow().stripTrailing());
+        return DONE;
+    }
 
-@Command(
+    @Command(
             name = "query",
             description =
                     "Shows the state of a key, or of a range of keys, in the last committed snapshot. The program must have declared the"
@@ -381,7 +400,7 @@ return DONE;
                     @Nullable String entry,
             @Mixin RangeOptions rangeOptions) {
         QueryMessage.JobQuery query;
-try {
+        try {
             var range = rangeOptions.asKey();
             if (range.isPresent() ? entry != null : stateKey == null) {
                 throw new UsageError("query: name a KEY, or a range such as --limit 20. A range after a KEY selects"
@@ -390,19 +409,24 @@ try {
             var entries = stateKey == null
                     ? Optional.<String>empty()
                     : Optional.ofNullable(entry).or(() -> range);
-            query = new QueryMessage.JobQuery(null, operator, QueryMessage.parseKey(stateKey == null ? range.orElseThrow() : stateKey), state, entries.map(QueryMessage::parseKey).orElse(null));
-} catch (IllegalArgumentException e) {
+            query = new QueryMessage.JobQuery(
+                    null,
+                    operator,
+                    QueryMessage.parseKey(stateKey == null ? range.orElseThrow() : stateKey),
+                    state,
+                    entries.map(QueryMessage::parseKey).orElse(null));
+        } catch (IllegalArgumentException e) {
             throw new UsageError("query: " + e.getMessage());
         }
         return print(request(client(), JobRoute.of(query)), reply -> {
-var answer = (QueryMessage.JobQueryOk) Replies.query(reply).orThrow();
-line("snapshot", String.valueOf(answer.snapshot()));
-line(answer.kind(), Objects.toString(answer.value(), "none"));
-return DONE;
-});
-}
+            var answer = (QueryMessage.JobQueryOk) Replies.query(reply).orThrow();
+            line("snapshot", String.valueOf(answer.snapshot()));
+            line(answer.kind(), Objects.toString(answer.value(), "none"));
+            return DONE;
+        });
+    }
 
-@Command(
+    @Command(
             name = "check",
             description = {
                 "Reports what a new program would keep, migrate, drop or refuse if it started from a savepoint.",
@@ -509,55 +533,56 @@ return DONE;
     }
 
     private static RouteReply request(RemoteJob client, JobRoute route) {
-return client.request(route).join().orThrow();
-}
+        return client.request(route).join().orThrow();
+    }
 
-/** Prints a response as JSON or with {@code printer}, and returns the exit code. */
-private int print(RouteReply reply, ToIntFunction<RouteReply> printer) {
-if (!isJson) {
-return printer.applyAsInt(reply);
-}
-console.print(reply.body().strip());
-return reply.status() == RouteReply.OK ? DONE : FAILED;
-}
+    /** Prints a response as JSON or with {@code printer}, and returns the exit code. */
+    private int print(RouteReply reply, ToIntFunction<RouteReply> printer) {
+        if (!isJson) {
+            return printer.applyAsInt(reply);
+        }
+        console.print(reply.body().strip());
+        return reply.status() == RouteReply.OK ? DONE : FAILED;
+    }
 
-private int change(JobRoute route) {
-return print(request(client(), route), reply -> switch (Replies.answer(reply).orThrow()) {
-case Answer.Done done -> {
-console.print("done: " + done.detail());
-yield DONE;
-}
-case Answer.Refused refused -> failed("refused: " + refused.reason());
-case Answer.Failed failed -> failed("failed: " + failed.reason());
-default -> failed("the request has not been decided yet and may still be carried out; see job status");
-});
-}
+    private int change(JobRoute route) {
+        return print(request(client(), route), reply -> switch (Replies.answer(reply)
+                .orThrow()) {
+            case Answer.Done done -> {
+                console.print("done: " + done.detail());
+                yield DONE;
+            }
+            case Answer.Refused refused -> failed("refused: " + refused.reason());
+            case Answer.Failed failed -> failed("failed: " + failed.reason());
+            default -> failed("the request has not been decided yet and may still be carried out; see job status");
+        });
+    }
 
-private int table(StatusRecord status) {
-var spare = status.alive().stream().filter(worker -> !status.workers().contains(worker)).toList();
-line("phase", status.phase().name().toLowerCase(Locale.ROOT));
-line("workers", words(status.workers()));
-line("spare", words(spare));
-line("under way", status.operation().orElse("nothing"));
-line("snapshot", status.snapshot().map(String::valueOf).orElse("none"));
-line("generation", String.valueOf(status.generation()));
-line("version", String.valueOf(status.version()));
-status.sources().forEach(source -> line("source", source.toString()));
-status.notices().forEach(notice -> line("notice", notice));
-status.desiredWorkers().ifPresent(desired -> {
-line("on nodes", words(status.workerNodes()));
-line("desired", String.valueOf(desired));
-});
-return DONE;
-}
+    private int table(StatusRecord status) {
+        var spare = status.alive().stream()
+                .filter(worker -> !status.workers().contains(worker))
+                .toList();
+        line("phase", status.phase().name().toLowerCase(Locale.ROOT));
+        line("workers", words(status.workers()));
+        line("spare", words(spare));
+        line("under way", status.operation().orElse("nothing"));
+        line("snapshot", status.snapshot().map(String::valueOf).orElse("none"));
+        line("generation", String.valueOf(status.generation()));
+        line("version", String.valueOf(status.version()));
+        status.sources().forEach(source -> line("source", source.toString()));
+        status.notices().forEach(notice -> line("notice", notice));
+        status.desiredWorkers().ifPresent(desired -> {
+            line("on nodes", words(status.workerNodes()));
+            line("desired", String.valueOf(desired));
+        });
+        return DONE;
+    }
 
-private void line(String name, String value) {
+    private void line(String name, String value) {
         console.print(String.format(Locale.ROOT, "%-12s%s", name, value));
     }
 
-private static String words(List<?> items) {
-return items.isEmpty() ? "none" : items.stream().map(String::valueOf).collect(Collectors.joining(" "));
-}
-
-
+    private static String words(List<?> items) {
+        return items.isEmpty() ? "none" : items.stream().map(String::valueOf).collect(Collectors.joining(" "));
+    }
 }

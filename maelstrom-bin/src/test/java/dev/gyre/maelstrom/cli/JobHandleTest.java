@@ -1,14 +1,12 @@
 package dev.gyre.maelstrom.cli;
 
-import java.util.concurrent.CountDownLatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.gyre.core.ErrorCode;
-import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.Outcome;
-import dev.gyre.core.Role;
 import dev.gyre.core.Authorizer;
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetOptions;
@@ -18,8 +16,8 @@ import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.ClusterJobs;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
-import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
@@ -40,7 +38,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -48,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -63,7 +61,7 @@ class JobHandleTest {
 
     private final AtomicBoolean isInputOver = new AtomicBoolean();
     private final AtomicBoolean isBroken = new AtomicBoolean();
-private final CountDownLatch unprocessed = new CountDownLatch(10);
+    private final CountDownLatch unprocessed = new CountDownLatch(10);
     private final ArrayDeque<AutoCloseable> resources = new ArrayDeque<>();
     private Authorizer authorizer = Authorizer.BY_ROLE;
     private URI address = URI.create("");
@@ -121,10 +119,10 @@ private final CountDownLatch unprocessed = new CountDownLatch(10);
                     .fold("sum", 0L, Long::sum)
                     .entries()
                     .sink("nowhere", Sinks.forEach(entry -> {
-if (name.equals("sums")) {
-unprocessed.countDown();
-}
-}));
+                        if (name.equals("sums")) {
+                            unprocessed.countDown();
+                        }
+                    }));
             flow.queryable("sum");
         });
     }
@@ -135,7 +133,8 @@ unprocessed.countDown();
             case LOCAL_JOB -> startLocally();
             case CLIENT_OF_SERVER -> {
                 var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-                var server = JobServer.start(startLocally(), anyPort, JobServerOptions.defaults().withAuthorizer(authorizer));
+                var server = JobServer.start(
+                        startLocally(), anyPort, JobServerOptions.defaults().withAuthorizer(authorizer));
                 resources.push(server);
                 address = server.uri();
                 yield JobClient.connect(address);
@@ -151,7 +150,7 @@ unprocessed.countDown();
             }
         };
         unprocessed.await();
-return handle;
+        return handle;
     }
 
     private LocalJob startLocally() throws InterruptedException {
@@ -174,7 +173,8 @@ return handle;
                         jobs.add(job("others"), settings);
                         handle.complete(jobs.add(job("sums"), settings).handle());
                     } else {
-                        handle.complete(ClusterJob.embed(context, groups, job("sums"), settings).handle());
+                        handle.complete(ClusterJob.embed(context, groups, job("sums"), settings)
+                                .handle());
                     }
                     return (event, network) -> {};
                 });
@@ -199,7 +199,10 @@ return handle;
     }
 
     private static void assertRefused(CompletableFuture<Answer> answer, String reason) {
-        assertThat(answer.join()).isInstanceOfSatisfying(Answer.Refused.class, refused -> assertThat(refused.reason()).contains(reason));
+        assertThat(answer.join())
+                .isInstanceOfSatisfying(
+                        Answer.Refused.class,
+                        refused -> assertThat(refused.reason()).contains(reason));
     }
 
     @ParameterizedTest
@@ -242,7 +245,7 @@ return handle;
         }
         isInputOver.set(true);
         assertThat(stopped.join().orThrow().phase()).isEqualTo(JobPhase.COMPLETE);
-assertThat(status(handle).sources()).singleElement().hasFieldOrPropertyWithValue("records", 10L);
+        assertThat(status(handle).sources()).singleElement().hasFieldOrPropertyWithValue("records", 10L);
     }
 
     @ParameterizedTest
@@ -268,9 +271,15 @@ assertThat(status(handle).sources()).singleElement().hasFieldOrPropertyWithValue
         var handle = start(kind);
         assertDone(handle.snapshot());
 
-        assertThat(handle.query(Query.of("sum", 0L).value(Long.class)).join().orThrow().value()).contains(20L);
+        assertThat(handle.query(Query.of("sum", 0L).value(Long.class))
+                        .join()
+                        .orThrow()
+                        .value())
+                .contains(20L);
         assertThat(handle.query(SUM_OF_ODD).join())
-                .isInstanceOfSatisfying(Outcome.Failed.class, failed -> assertThat(failed.error().code()).isEqualTo(ErrorCode.PERMISSION_DENIED));
+                .isInstanceOfSatisfying(
+                        Outcome.Failed.class,
+                        failed -> assertThat(failed.error().code()).isEqualTo(ErrorCode.PERMISSION_DENIED));
     }
 
     @Test
@@ -280,11 +289,28 @@ assertThat(status(handle).sources()).singleElement().hasFieldOrPropertyWithValue
         var print = new PrintStream(out, true, StandardCharsets.UTF_8);
         var environment = Map.of("GYRE_JOB", address.toString());
 
-        assertThat(new JobCommand(new Console(print, print, false), environment).run("await")).isOne();
+        assertThat(new JobCommand(new Console(print, print, false), environment).run("await"))
+                .isOne();
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("no default job: name one of [others, sums]");
         isInputOver.set(true);
-        assertThat(new JobCommand(new Console(print, print, false), environment).run("await", "--name", "sums")).isZero();
+        assertThat(new JobCommand(new Console(print, print, false), environment).run("await", "--name", "sums"))
+                .isZero();
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("phase       complete");
+    }
+
+    @Test
+    void exampleOfTheManualWaitsForTheEnd() throws Exception {
+        start(Kind.CLIENT_OF_SERVER);
+        var uri = address;
+        isInputOver.set(true);
+
+        JobHandle job = JobClient.connect(uri);
+        if (job.rescale(4).join() instanceof Answer.Refused refused) {
+            System.err.println("not rescaled: " + refused.reason());
+        }
+        JobStatus last = job.whenStopped().join().orThrow();
+
+        assertThat(last.phase()).isEqualTo(JobPhase.COMPLETE);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.gyre.net.http;
 
-import java.time.Duration;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Principal;
 import dev.gyre.core.codec.MalformedLine;
@@ -15,6 +14,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.IdleStateEvent;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -66,15 +66,17 @@ final class HttpHandler extends SimpleChannelInboundHandler<Request> {
             case Route.Reply(var reply) -> respond(context, request, reply.get());
             case Route.Submit(var principal, var job) -> {
                 isAwaitingService = true;
-                var response = job.map(route -> submit(context, principal, route.toMessage(), route.timeout()).thenApplyAsync(JobRequest::unwrap, context.executor()))
-.orElseGet(() -> submit(context, principal, request.body(), REPLY_TIMEOUT));
-var unused = response.thenAcceptAsync(reply -> respond(context, request, reply), context.executor());
+                var response = job.map(route -> submit(context, principal, route.toMessage(), route.timeout())
+                                .thenApplyAsync(JobRequest::unwrap, context.executor()))
+                        .orElseGet(() -> submit(context, principal, request.body(), REPLY_TIMEOUT));
+                var unused = response.thenAcceptAsync(reply -> respond(context, request, reply), context.executor());
                 request.body().capacity(0); // it has been parsed, and the request may stay open for long
             }
         }
     }
 
-    private CompletableFuture<HttpReply> submit(ChannelHandlerContext context, Principal principal, ByteBuf body, Duration limit) {
+    private CompletableFuture<HttpReply> submit(
+            ChannelHandlerContext context, Principal principal, ByteBuf body, Duration limit) {
         var response = new CompletableFuture<HttpReply>();
         long connection = gateway.register(new HttpReplyQueue(gateway.replyBudget(), response::complete));
         Runnable giveUp = () ->

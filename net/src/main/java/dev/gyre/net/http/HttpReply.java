@@ -1,9 +1,9 @@
 package dev.gyre.net.http;
 
-import dev.gyre.core.page.LivePage;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.page.LivePage;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -11,11 +11,8 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -57,7 +54,7 @@ record HttpReply(int status, String type, String body, Map<String, String> heade
     }
 
     /** Returns a text file among the resources of this package. */
-static HttpReply of(LivePage.File file) {
-return new HttpReply(200, file.type(), file.text(), Map.of());
-}
+    static HttpReply of(LivePage.File file) {
+        return new HttpReply(200, file.type(), file.text(), Map.of());
+    }
 }

@@ -1,20 +1,20 @@
 package dev.gyre.net.http;
 
-import io.netty.handler.codec.http.HttpUtil;
-import java.util.Optional;
-import dev.gyre.core.page.LivePage;
 import dev.gyre.core.Authorizer;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Principal;
 import dev.gyre.core.Role;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.page.LivePage;
 import dev.gyre.core.security.Authentication;
 import dev.gyre.net.security.NodeSecurity;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpUtil;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -34,7 +34,7 @@ final class HttpRoutes {
         record Reply(Supplier<HttpReply> reply) implements Route {}
 
         /** The body, or else {@code job}, is passed to the service as a request of {@code principal}. */
-record Submit(Principal principal, Optional<JobRequest> job) implements Route {}
+        record Submit(Principal principal, Optional<JobRequest> job) implements Route {}
     }
 
     private final NodeReport report;
@@ -67,12 +67,21 @@ record Submit(Principal principal, Optional<JobRequest> job) implements Route {}
             return reply(HttpReply.error(403, ErrorCode.PERMISSION_DENIED, refusal.get()));
         }
         if (!isProbePort && path.startsWith(JobRequest.PREFIX + "/")) {
-return HttpUtil.isTransferEncodingChunked(request) || HttpUtil.getContentLength(request, 0L) > 0
-? reply(HttpReply.error(413, ErrorCode.MALFORMED_REQUEST, "the routes of a job take no body: pass parameters in the query, as in /job/rescale?workers=4"))
-: submit(client.get(), Optional.of(new JobRequest(request.method().name(), path.substring(JobRequest.PREFIX.length()), target.group(3))));
-}
-var file = LivePage.file(path);
-if (!PROBES.contains(path) && (isProbePort || !(path.equals("/status") || file.isPresent()))) {
+            return HttpUtil.isTransferEncodingChunked(request) || HttpUtil.getContentLength(request, 0L) > 0
+                    ? reply(
+                            HttpReply.error(
+                                    413,
+                                    ErrorCode.MALFORMED_REQUEST,
+                                    "the routes of a job take no body: pass parameters in the query, as in /job/rescale?workers=4"))
+                    : submit(
+                            client.get(),
+                            Optional.of(new JobRequest(
+                                    request.method().name(),
+                                    path.substring(JobRequest.PREFIX.length()),
+                                    target.group(3))));
+        }
+        var file = LivePage.file(path);
+        if (!PROBES.contains(path) && (isProbePort || !(path.equals("/status") || file.isPresent()))) {
             return reply(notFound(path));
         }
         var method = request.method();

@@ -1,7 +1,7 @@
 package dev.gyre.net.http;
 
-import dev.gyre.core.ErrorCode;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.codec.Json;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -28,20 +28,34 @@ record JobRequest(String method, String path, String query) {
     }
 
     ByteBuf toMessage() {
-        var message = Json.MAPPER.createObjectNode().put("type", "job_route").put("method", method).put("path", path).put("query", query);
+        var message = Json.MAPPER
+                .createObjectNode()
+                .put("type", "job_route")
+                .put("method", method)
+                .put("path", path)
+                .put("query", query);
         return Unpooled.wrappedBuffer(message.toString().getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the response in the service's reply. An error of the host or of the node is passed on as it is. */
     static HttpReply unwrap(HttpReply reply) {
         try {
-var json = Json.MAPPER.readTree(reply.body());
-if (reply.status() != 200) {
-return json.path("code").asInt() == ErrorCode.NOT_SUPPORTED.value() ? HttpReply.error(400, ErrorCode.NOT_SUPPORTED, "this node runs no job") : reply;
-}
+            var json = Json.MAPPER.readTree(reply.body());
+            if (reply.status() != 200) {
+                return json.path("code").asInt() == ErrorCode.NOT_SUPPORTED.value()
+                        ? HttpReply.error(400, ErrorCode.NOT_SUPPORTED, "this node runs no job")
+                        : reply;
+            }
             var headers = new TreeMap<String, String>();
-            json.path("headers").properties().forEach(header -> headers.put(header.getKey(), header.getValue().asText()));
-            return new HttpReply(json.path("status").asInt(500), json.path("contentType").asText(), json.path("body").asText(), headers);
+            json.path("headers")
+                    .properties()
+                    .forEach(header ->
+                            headers.put(header.getKey(), header.getValue().asText()));
+            return new HttpReply(
+                    json.path("status").asInt(500),
+                    json.path("contentType").asText(),
+                    json.path("body").asText(),
+                    headers);
         } catch (JsonProcessingException e) {
             throw new UncheckedIOException("the node has written a reply that it cannot read", e);
         }

@@ -92,7 +92,9 @@ final class RequestReader extends SimpleChannelInboundHandler<HttpObject> {
             return refused(400, ErrorCode.MALFORMED_REQUEST, "this port accepts only TLS connections: use https://");
         }
         var route = routes.route(head, () -> authenticate(head, channel));
-        if (route instanceof Route.Submit(var principal, var job) && NodeSecurity.isTrusted(principal) && !slot.admitClient()) {
+        if (route instanceof Route.Submit(var principal, var job)
+                && NodeSecurity.isTrusted(principal)
+                && !slot.admitClient()) {
             return refused(
                     503,
                     ErrorCode.TEMPORARILY_UNAVAILABLE,

@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import java.util.Optional;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -128,26 +127,25 @@ public record SavepointFolder(Path path) {
     }
 
     /** Deletes the savepoint, and its folder unless that has other files. Returns whether there was a savepoint. */
-boolean delete() throws IOException {
-if (Files.notExists(path)) {
-return false;
-}
-List<String> names;
-try (var files = Files.list(path)) {
-names = files.map(file -> file.getFileName().toString()).toList();
-}
-var listing = names.contains(LISTING) ? Optional.of(Files.readAllBytes(file(LISTING))) : Optional.<byte[]>empty();
-var own = SavepointListing.objectsToDelete(names, listing, path.toString());
-for (var object : own) {
-Files.delete(file(object));
-}
-if (own.size() == names.size()) {
-Files.delete(path);
-}
-return true;
-}
+    boolean delete() throws IOException {
+        if (Files.notExists(path)) {
+            return false;
+        }
+        List<String> names;
+        try (var files = Files.list(path)) {
+            names = files.map(file -> file.getFileName().toString()).toList();
+        }
+        var own = SavepointListing.objectsToDelete(names, false, path.toString());
+        for (var object : own) {
+            Files.delete(file(object));
+        }
+        if (own.size() == names.size()) {
+            Files.delete(path);
+        }
+        return true;
+    }
 
-/** Fsyncs a folder. Only POSIX file systems need and allow that. */
+    /** Fsyncs a folder. Only POSIX file systems need and allow that. */
     private void syncNames(Path folder) throws IOException {
         if (isPosix()) {
             try (var names = FileChannel.open(folder)) {

@@ -1,17 +1,14 @@
 package dev.gyre.stream.checkpoint;
 
-import java.util.stream.Stream;
-import dev.gyre.stream.control.ClusterIdentity;
-import dev.gyre.core.Storage;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.util.List;
-import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.gyre.core.json.JsonRecords;
+import dev.gyre.stream.control.ClusterIdentity;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.Savepoint;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The description of a savepoint, which is written last. Its JSON type and the names of its components are part of the
@@ -55,19 +52,24 @@ record SavepointListing(int version, int groups, CommittedSnapshot snapshot) {
         return savepoint;
     }
 
-/**
- * Returns those objects of a place that belong to its savepoint, with the listing last.
- *
- * @throws RpcError if the place holds a job, or has no readable listing
- */
-static List<String> objectsToDelete(List<String> names, Optional<byte[]> listing, String place) {
-try {
-var json = listing.filter(present -> !names.contains(Pointer.NAME))
-.orElseThrow(() -> new IllegalArgumentException(place + " is not a savepoint, or not a complete one"));
-var parts = decode(json, place).snapshot().objects();
-return Stream.concat(names.stream().filter(name -> parts.contains(name) || ClusterIdentity.isFile(name)), Stream.of(NAME)).toList();
-} catch (IllegalArgumentException e) {
-throw new RpcError(ErrorCode.PRECONDITION_FAILED, e.getMessage() + ". Nothing was deleted");
-}
-}
+    /**
+     * Returns those objects of a place that belong to its savepoint, with the listing last.
+     *
+     * @param isBucket whether the place is a prefix. A job's prefix always has a pointer, so there the parts of an incomplete
+     *     savepoint can be told from those of a job, which they cannot in a folder
+     * @throws RpcError if the place holds something else
+     */
+    static List<String> objectsToDelete(List<String> names, boolean isBucket, String place) {
+        var own = names.stream().filter(SavepointListing::isOfSnapshot).toList();
+        if (names.contains(Pointer.NAME) || !(names.contains(NAME) || (isBucket && own.equals(names)))) {
+            throw new RpcError(
+                    ErrorCode.PRECONDITION_FAILED,
+                    place + " is not a savepoint, or not a complete one. Nothing was deleted");
+        }
+        return Stream.concat(own.stream(), Stream.of(NAME)).toList();
+    }
+
+    static boolean isOfSnapshot(String object) {
+        return ClusterIdentity.snapshotOfAny(object).isPresent() || ClusterIdentity.isFile(object);
+    }
 }

@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import dev.gyre.stream.snapshot.Bucket;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -80,14 +79,14 @@ public interface SavepointOutput {
     Promise<CommittedSnapshot> complete(int groups, CommittedSnapshot snapshot);
 
     /**
- * Deletes the objects of the savepoint, and then its listing, so that an interrupted deletion can be repeated.
- *
- * @return a promise of whether there was a savepoint. It fails with {@link ErrorCode#PRECONDITION_FAILED} if the place
- *     holds something else
- */
-Promise<Boolean> delete();
+     * Deletes the objects of the savepoint, and then its listing, so that an interrupted deletion can be repeated.
+     *
+     * @return a promise of whether there was a savepoint. It fails with {@link ErrorCode#PRECONDITION_FAILED} if the place
+     *     holds something else
+     */
+    Promise<Boolean> delete();
 
-/** Releases an unfinished object after a failure. */
+    /** Releases an unfinished object after a failure. */
     default void giveUp() {}
 
     /** A savepoint in a folder. */
@@ -110,12 +109,12 @@ Promise<Boolean> delete();
         @Override
         public Promise<CommittedSnapshot> complete(int groups, CommittedSnapshot snapshot) {
             return background.run(() -> folder.complete(groups, snapshot));
-}
+        }
 
-@Override
-public Promise<Boolean> delete() {
-return background.run(folder::delete);
-}
+        @Override
+        public Promise<Boolean> delete() {
+            return background.run(folder::delete);
+        }
     }
 
     /** A savepoint in a bucket. */
@@ -157,19 +156,18 @@ return background.run(folder::delete);
         }
 
         @Override
-public Promise<Boolean> delete() {
-return store.request(bucket -> {
-var names = bucket.list();
-if (names.isEmpty()) {
-return false;
-}
-var listing = bucket.get(SavepointListing.NAME).map(Bucket.Tagged::bytes);
-SavepointListing.objectsToDelete(names, listing, place()).forEach(bucket::delete);
-return true;
-});
-}
+        public Promise<Boolean> delete() {
+            return store.request(bucket -> {
+                var names = bucket.list();
+                SavepointListing.objectsToDelete(names, true, place()).forEach(bucket::delete);
+                bucket.uploads().stream()
+                        .filter(upload -> SavepointListing.isOfSnapshot(upload.name()))
+                        .forEach(bucket::abortUpload);
+                return !names.isEmpty();
+            });
+        }
 
-@Override
+        @Override
         public void giveUp() {
             if (writing != null) {
                 writing.giveUp();

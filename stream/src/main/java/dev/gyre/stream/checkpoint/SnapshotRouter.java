@@ -133,11 +133,11 @@ public final class SnapshotRouter implements SnapshotStore {
     }
 
     /** Returns whether the current generation writes its snapshots to a bucket. */
-public boolean isInBucket() {
-return running() instanceof BucketSnapshots;
-}
+    public boolean isInBucket() {
+        return running() instanceof BucketSnapshots;
+    }
 
-/** Returns the location that this node is configured with, unless it uses the job's own storage. */
+    /** Returns the location that this node is configured with, unless it uses the job's own storage. */
     public Optional<SnapshotLocation> location() {
         return stores.location();
     }

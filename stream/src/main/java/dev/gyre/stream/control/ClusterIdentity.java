@@ -41,11 +41,11 @@ public record ClusterIdentity(String id, long lastUnnamedSnapshot) {
     }
 
     /** Returns whether an object is a file of state on disk, of any cluster. */
-public static boolean isFile(String object) {
-return FILE.matcher(object).matches();
-}
+    public static boolean isFile(String object) {
+        return FILE.matcher(object).matches();
+    }
 
-/**
+    /**
      * Returns the snapshot for which a file was first stored, or empty if the object is no such file.
      *
      * @param ofAnyCluster whether the files of other clusters count too

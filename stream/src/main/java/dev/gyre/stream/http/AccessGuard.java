@@ -1,7 +1,5 @@
 package dev.gyre.stream.http;
 
-import java.net.URI;
-import dev.gyre.stream.routes.RouteReply;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
 import dev.gyre.core.Authorizer;
@@ -9,8 +7,9 @@ import dev.gyre.core.Principal;
 import dev.gyre.core.Role;
 import dev.gyre.core.security.Authentication;
 import dev.gyre.core.security.Authenticator;
+import dev.gyre.stream.routes.RouteReply;
+import java.net.URI;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /** Authenticates each request, and checks that its sender has the role that it requires. Thread-safe. */

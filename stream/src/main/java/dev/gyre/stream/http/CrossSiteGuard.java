@@ -1,9 +1,9 @@
 package dev.gyre.stream.http;
 
-import dev.gyre.stream.routes.RouteReply;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpsExchange;
+import dev.gyre.stream.routes.RouteReply;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.List;

@@ -14,14 +14,12 @@ import dev.gyre.stream.routes.JobRoutes;
 import dev.gyre.stream.routes.Replies;
 import dev.gyre.stream.routes.RouteReply;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
@@ -58,7 +56,8 @@ final class HttpConnection implements Connection {
         this.base = server.toString().replaceFirst("/$", "");
         this.credentials = credentials;
 
-        var builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
+        var builder =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_TIMEOUT);
         credentials.sslContext().ifPresent(builder::sslContext);
         this.client = builder.build();
     }
@@ -74,42 +73,59 @@ final class HttpConnection implements Connection {
     /** Returns whether the server is a {@code JobServer} of release 0.2.0. */
     private static boolean lacksPrefix(RouteReply reply) {
         return reply.status() == RouteReply.NOT_FOUND
-                && Replies.parse(reply.body()).path("reason").asText().startsWith("no endpoint at \"" + JobRoutes.PREFIX + "/");
+                && Replies.parse(reply.body())
+                        .path("reason")
+                        .asText()
+                        .startsWith("no endpoint at \"" + JobRoutes.PREFIX + "/");
     }
 
     private static JobRoute withoutJob(JobRoute route) {
-        return new JobRoute(route.method(), route.path(), route.query().replaceFirst("(^|&)" + JobRoutes.JOB + "=[^&]*", ""));
+        return new JobRoute(
+                route.method(), route.path(), route.query().replaceFirst("(^|&)" + JobRoutes.JOB + "=[^&]*", ""));
     }
 
     @Override
     public CompletableFuture<Outcome<JsonNode>> send(ObjectNode message, Duration timeout) {
-        return exchange("POST", "/", message.toString(), timeout).thenApply(outcome -> outcome.flatMap(reply -> {
-            var json = Replies.parse(reply.body());
-            if (!json.path("type").asText().equals("problem")) {
-                return new Outcome.Ok<>(json);
-            }
-            return Outcome.of(new RpcError(
-                    ErrorCode.NOT_SUPPORTED,
-                    base + " is a job in one JVM, which has no nodes: give the --http address of a cluster's node"));
-        }));
+        return exchange("POST", "/", message.toString(), timeout)
+                .thenApply(outcome -> outcome.flatMap(reply -> {
+                    var json = Replies.parse(reply.body());
+                    if (!json.path("type").asText().equals("problem")) {
+                        return new Outcome.Ok<>(json);
+                    }
+                    return Outcome.of(
+                            new RpcError(
+                                    ErrorCode.NOT_SUPPORTED,
+                                    base
+                                            + " is a job in one JVM, which has no nodes: give the --http address of a cluster's node"));
+                }));
     }
 
-    private CompletableFuture<Outcome<RouteReply>> exchange(String method, String target, String content, Duration timeout) {
-        var body = content.isEmpty() ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(content);
+    private CompletableFuture<Outcome<RouteReply>> exchange(
+            String method, String target, String content, Duration timeout) {
+        var body =
+                content.isEmpty() ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(content);
         var request = HttpRequest.newBuilder(URI.create(base + target)).method(method, body);
         credentials.token().ifPresent(token -> request.header("Authorization", "Bearer " + token));
 
         var received = new ByteArrayOutputStream();
-        var exchange = client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArrayConsumer(
-                piece -> piece.filter(bytes -> received.size() <= MAX_BYTES).ifPresent(received::writeBytes)));
+        var exchange = client.sendAsync(
+                request.build(),
+                HttpResponse.BodyHandlers.ofByteArrayConsumer(piece ->
+                        piece.filter(bytes -> received.size() <= MAX_BYTES).ifPresent(received::writeBytes)));
         // The timeout of a request would end with the headers of the response.
-        return exchange.copy().orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).handle((response, failure) -> {
-            if (failure == null) {
-                return checked(response, received);
-            }
-            exchange.cancel(true);
-            return Outcome.of(explain(failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure, timeout));
-        });
+        return exchange.copy()
+                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
+                .handle((response, failure) -> {
+                    if (failure == null) {
+                        return checked(response, received);
+                    }
+                    exchange.cancel(true);
+                    return Outcome.of(explain(
+                            failure instanceof CompletionException && failure.getCause() != null
+                                    ? failure.getCause()
+                                    : failure,
+                            timeout));
+                });
     }
 
     private Outcome<RouteReply> checked(HttpResponse<?> response, ByteArrayOutputStream body) {
@@ -118,13 +134,16 @@ final class HttpConnection implements Connection {
                 response.headers().firstValue("Content-Type").orElse(""),
                 body.toString(StandardCharsets.UTF_8),
                 Collections.emptySortedMap());
-        if (body.size() <= MAX_BYTES && (reply.status() == RouteReply.OK || Replies.parse(reply.body()).has("type"))) {
+        if (body.size() <= MAX_BYTES
+                && (reply.status() == RouteReply.OK
+                        || Replies.parse(reply.body()).has("type"))) {
             return new Outcome.Ok<>(reply);
         }
         // A proxy may have passed the request on before it failed.
         return Outcome.of(new RpcError(
                 reply.status() < RouteReply.FAILED ? ErrorCode.NOT_SUPPORTED : ErrorCode.CRASH,
-                "the server at " + base + " is not a Gyre job (HTTP " + reply.status() + ", unknown response format): check the URL"));
+                "the server at " + base + " is not a Gyre job (HTTP " + reply.status()
+                        + ", unknown response format): check the URL"));
     }
 
     private RpcError explain(Throwable failure, Duration timeout) {
@@ -133,24 +152,30 @@ final class HttpConnection implements Connection {
             case ConnectException refused -> unreachable();
             case HttpConnectTimeoutException silent -> unreachable();
             case TimeoutException late ->
-                new RpcError(ErrorCode.TIMEOUT, "no answer from " + base + " within " + timeout.toSeconds() + " s: " + unknown);
+                new RpcError(
+                        ErrorCode.TIMEOUT,
+                        "no answer from " + base + " within " + timeout.toSeconds() + " s: " + unknown);
             case SSLException tls ->
                 new RpcError(
                         tls instanceof SSLHandshakeException ? ErrorCode.NODE_NOT_FOUND : ErrorCode.CRASH,
-                        "TLS with " + base + " failed (" + tls.getMessage() + "): check that the server uses TLS, that its"
+                        "TLS with " + base + " failed (" + tls.getMessage()
+                                + "): check that the server uses TLS, that its"
                                 + " certificate is for this host and from a trusted authority (--tls-ca), and that it accepts the"
                                 + " client's certificate (--tls-cert), if there is one");
             default ->
                 new RpcError(
                         ErrorCode.CRASH,
                         "the connection to " + base + " broke (" + failure.getMessage() + "): " + unknown
-                                + (base.regionMatches(true, 0, "http:", 0, 5) ? ". If the server uses TLS, use an https URL" : ""));
+                                + (base.regionMatches(true, 0, "http:", 0, 5)
+                                        ? ". If the server uses TLS, use an https URL"
+                                        : ""));
         };
     }
 
     private RpcError unreachable() {
         return new RpcError(
                 ErrorCode.NODE_NOT_FOUND,
-                "no answer from " + base + ": check that the job is running and serves HTTP (through a JobServer, or a node's --http)");
+                "no answer from " + base
+                        + ": check that the job is running and serves HTTP (through a JobServer, or a node's --http)");
     }
 }

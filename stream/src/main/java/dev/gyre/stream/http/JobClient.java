@@ -49,13 +49,13 @@ public final class JobClient {
         return remote(server, credentials, Optional.of(job));
     }
 
-/**
- * Internal. Returns the client behind a handle, for the {@code job} command.
- *
- * @hidden
- */
-@Internal
-public static RemoteJob remote(URI server, ClientCredentials credentials, Optional<String> job) {
-return new RemoteJob(new HttpConnection(server, credentials), job);
-}
+    /**
+     * Internal. Returns the client behind a handle, for the {@code job} command.
+     *
+     * @hidden
+     */
+    @Internal
+    public static RemoteJob remote(URI server, ClientCredentials credentials, Optional<String> job) {
+        return new RemoteJob(new HttpConnection(server, credentials), job);
+    }
 }

@@ -56,7 +56,8 @@ final class RequestHandler implements HttpHandler {
         this.job = running.mounted();
         this.guard = guard;
         this.access = access;
-        this.logLimiter = new LogLimiter(log, "job \"" + running.job().name() + "\"", "HTTP requests", System::nanoTime);
+        this.logLimiter =
+                new LogLimiter(log, "job \"" + running.job().name() + "\"", "HTTP requests", System::nanoTime);
         this.timeout = timeout;
     }
 
@@ -88,10 +89,12 @@ final class RequestHandler implements HttpHandler {
 
     /** Describes a request for the log. The query is left out, because a client may have put a token into it. */
     private static String describe(HttpExchange exchange) {
-        return LogText.of(exchange.getRequestMethod() + " " + exchange.getRequestURI().getRawPath()) + " from " + exchange.getRemoteAddress();
+        return LogText.of(exchange.getRequestMethod() + " "
+                        + exchange.getRequestURI().getRawPath()) + " from " + exchange.getRemoteAddress();
     }
 
-    private RouteReply dispatch(HttpExchange exchange, Authentication sender) throws ExecutionException, InterruptedException {
+    private RouteReply dispatch(HttpExchange exchange, Authentication sender)
+            throws ExecutionException, InterruptedException {
         var uri = exchange.getRequestURI();
         var path = Objects.toString(uri.getPath(), "");
         boolean hasPrefix = path.startsWith(JobRoutes.PREFIX + "/");
@@ -103,7 +106,8 @@ final class RequestHandler implements HttpHandler {
         // The page contains nothing about the job, and has to load before it can ask for a token.
         var file = LivePage.file(path);
         if (file.isPresent()) {
-            return JobRoutes.wrongMethod(route, "GET").orElseGet(() -> RouteReply.of(file.get().type(), file.get().text()));
+            return JobRoutes.wrongMethod(route, "GET")
+                    .orElseGet(() -> RouteReply.of(file.get().type(), file.get().text()));
         }
         var kind = JobRoutes.kindOf(route.path()).orElse(null);
         if (kind == null) {
@@ -114,24 +118,39 @@ final class RequestHandler implements HttpHandler {
         var refusal = access.refusal(hasPrefix ? URI.create(route.target()) : uri, sender, kind.role());
         if (refusal.isPresent()) {
             if (logLimiter.tryAcquire()) {
-                log.warn("refused {}: {}", describe(exchange), LogText.of(refusal.get().body().strip()));
+                log.warn(
+                        "refused {}: {}",
+                        describe(exchange),
+                        LogText.of(refusal.get().body().strip()));
             }
             return refusal.get();
         }
         if (bodyBytes(exchange) != 0 && JobRoutes.mismatch(route).isEmpty()) {
             return RouteReply.problem(
                             RouteReply.TOO_LARGE,
-                            route.method() + " " + path + " takes no body: pass parameters in the query, as in /rescale?workers=4")
+                            route.method() + " " + path
+                                    + " takes no body: pass parameters in the query, as in /rescale?workers=4")
                     .withHeader("Connection", "close");
         }
 
         return switch (kind) {
-            case READ, DETAILS -> await(route, "the job did not answer within " + timeout
-                    + ": a function, source or sink may be blocking its first worker; a thread dump shows where");
-            case QUERY -> awaitIn(querySlots, route, MAX_QUERIES + " queries are already in progress",
-                    "the query was not answered within " + timeout);
-            case CHANGE -> awaitIn(waitingSlots, route, MAX_WAITING + " requests are already waiting for the job",
-                    "no outcome within " + timeout + "; the request may still be carried out: check GET /status");
+            case READ, DETAILS ->
+                await(
+                        route,
+                        "the job did not answer within " + timeout
+                                + ": a function, source or sink may be blocking its first worker; a thread dump shows where");
+            case QUERY ->
+                awaitIn(
+                        querySlots,
+                        route,
+                        MAX_QUERIES + " queries are already in progress",
+                        "the query was not answered within " + timeout);
+            case CHANGE ->
+                awaitIn(
+                        waitingSlots,
+                        route,
+                        MAX_WAITING + " requests are already waiting for the job",
+                        "no outcome within " + timeout + "; the request may still be carried out: check GET /status");
         };
     }
 

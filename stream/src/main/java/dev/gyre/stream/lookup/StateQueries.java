@@ -136,8 +136,6 @@ public final class StateQueries {
         this.cache = new GroupCache<>(Math.min(memoryBytes / HEAP_PER_CACHE, MAX_CACHE_BYTES));
     }
 
-    
-
     /** Answers a query of the application that runs the job, which may read any operator. */
     public <T> Promise<QueryResult<T>> answer(Query<T> query) {
         return start(() -> {

@@ -26,10 +26,10 @@ public record Clues(List<Failure> failures, List<FrequentKey> keys, List<Slowest
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     static Clues of(List<Failure> failures) {
-return new Clues(failures, List.of(), List.of());
-}
+        return new Clues(failures, List.of(), List.of());
+    }
 
-static Clues sum(Collection<Clues> all) {
+    static Clues sum(Collection<Clues> all) {
         var bySource = new TreeMap<String, SlowestPartition>();
         all.forEach(each -> each.partitions.forEach(one -> bySource.merge(one.source(), one, Clues::slower)));
         return new Clues(
@@ -40,7 +40,8 @@ static Clues sum(Collection<Clues> all) {
                         .toList(),
                 all.stream()
                         .flatMap(each -> each.keys.stream())
-                        .sorted(Comparator.comparingDouble(FrequentKey::perSecond).reversed())
+                        .sorted(Comparator.comparingDouble(FrequentKey::perSecond)
+                                .reversed())
                         .limit(MAX_KEYS)
                         .toList(),
                 bySource.sequencedValues().stream().toList());

@@ -12,7 +12,10 @@ import java.util.Optional;
  * @param partitions for each source with event time, the partition that its watermark waits for
  */
 public record Diagnosis(
-        List<SnapshotEvent> snapshots, List<Failure> failures, List<FrequentKey> keys, List<SlowestPartition> partitions) {
+        List<SnapshotEvent> snapshots,
+        List<Failure> failures,
+        List<FrequentKey> keys,
+        List<SlowestPartition> partitions) {
 
     /** Returns a copy without keys and stack traces, which may reveal the job's data and code. */
     public Diagnosis withoutDetails() {
@@ -52,5 +55,9 @@ public record Diagnosis(
      * @param quietMillis for how long it has had no record to read
      */
     public record SlowestPartition(
-            String source, String partition, Optional<Long> timeMillis, Optional<Long> newestMillis, long quietMillis) {}
+            String source,
+            String partition,
+            Optional<Long> timeMillis,
+            Optional<Long> newestMillis,
+            long quietMillis) {}
 }

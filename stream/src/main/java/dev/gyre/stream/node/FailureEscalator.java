@@ -43,7 +43,7 @@ final class FailureEscalator {
     private final String node;
     private final JobSettings settings;
     private final ReportSender reports;
-private final WorkerMonitor monitor;
+    private final WorkerMonitor monitor;
     /** The number of generations that have failed at this node since the last committed snapshot. */
     private int failuresSinceSnapshot;
 
@@ -51,7 +51,7 @@ private final WorkerMonitor monitor;
         this.node = node;
         this.settings = settings;
         this.reports = reports;
-this.monitor = monitor;
+        this.monitor = monitor;
     }
 
     /** Resets the count of failures, because a snapshot has been committed. */
@@ -72,8 +72,11 @@ this.monitor = monitor;
                 () -> log.error("{}: generation {} has failed", node, reports.generation(), failure));
         settings.watcher().failed(failure);
         var reason = permanent.map(Throwable::getMessage).orElseGet(() -> String.valueOf(failure));
-monitor.failed(reports.generation(), failure instanceof OperatorFailure ? String.valueOf(failure.getMessage()) : reason, failure);
-reports.failed(reason, permanent.isPresent());
+        monitor.failed(
+                reports.generation(),
+                failure instanceof OperatorFailure ? String.valueOf(failure.getMessage()) : reason,
+                failure);
+        reports.failed(reason, permanent.isPresent());
     }
 
     /** Counts the failure, and returns the reason to stop the job if a restart would not help. */

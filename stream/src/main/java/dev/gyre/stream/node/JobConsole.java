@@ -9,9 +9,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.control.Answer;
-import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.control.Request;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
@@ -48,7 +46,11 @@ public final class JobConsole implements Service<JobControl, Void> {
                 case JobControl.Rescale(int workers) ->
                     submit(new Request.RescaleTo(nextId(), workers), new JobControl.RescaleOk(), message);
                 case JobControl.RescaleOnto(var nodes) ->
-                    submit(new Request.RescaleOnto(nextId(), job.numbersOf(nodes).orThrow()), new JobControl.RescaleOk(), message);
+                    submit(
+                            new Request.RescaleOnto(
+                                    nextId(), job.numbersOf(nodes).orThrow()),
+                            new JobControl.RescaleOk(),
+                            message);
                 case JobControl.ResumeJob() ->
                     submit(new Request.Resume(nextId()), new JobControl.ResumeJobOk(), message);
                 case JobControl.JobStatus() -> network.reply(message, reply(StatusRecord.of(job)));
@@ -95,11 +97,22 @@ public final class JobConsole implements Service<JobControl, Void> {
         }
     }
 
-private JobControl.JobStatusOk reply(StatusRecord status) {
-return new JobControl.JobStatusOk(status.phase().name().toLowerCase(Locale.ROOT), status.leader().orElse(null), status.workerNodes(), status.aliveNodes(), status.generation(), status.version(), status.snapshot().orElse(null), records.getAsLong(), status.notices(), status.sources(), status.desiredWorkers().orElse(null), status.operation().orElse(null), status.isRescaling(), status.hasQuorum(), status.programs());
-}
-
-
-
-
+    private JobControl.JobStatusOk reply(StatusRecord status) {
+        return new JobControl.JobStatusOk(
+                status.phase().name().toLowerCase(Locale.ROOT),
+                status.leader().orElse(null),
+                status.workerNodes(),
+                status.aliveNodes(),
+                status.generation(),
+                status.version(),
+                status.snapshot().orElse(null),
+                records.getAsLong(),
+                status.notices(),
+                status.sources(),
+                status.desiredWorkers().orElse(null),
+                status.operation().orElse(null),
+                status.isRescaling(),
+                status.hasQuorum(),
+                status.programs());
+    }
 }

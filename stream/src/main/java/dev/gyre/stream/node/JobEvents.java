@@ -32,7 +32,9 @@ final class JobEvents {
     void add(Failure failure) {
         if (!failures.contains(failure)) {
             failures.add(failure);
-            failures.sort(Comparator.comparingLong(Failure::generation).thenComparingLong(Failure::epochMillis).reversed());
+            failures.sort(Comparator.comparingLong(Failure::generation)
+                    .thenComparingLong(Failure::epochMillis)
+                    .reversed());
             if (failures.size() > MAX_FAILURES) {
                 failures.removeLast();
             }

@@ -1,23 +1,23 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.stream.control.CommittedSnapshot;
-import java.util.function.LongSupplier;
-import dev.gyre.stream.node.Diagnosis.SnapshotEvent;
-import dev.gyre.stream.node.Diagnosis.Failure;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.SnapshotPart;
 import dev.gyre.stream.metrics.Recommendation;
 import dev.gyre.stream.metrics.SnapshotMetrics;
+import dev.gyre.stream.node.Diagnosis.Failure;
+import dev.gyre.stream.node.Diagnosis.SnapshotEvent;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /** Counts and times the snapshots, recoveries and rescales that one node sees while it runs. */
 final class JobHistory {
     private final String job;
     private final ControlState state;
-private final LongSupplier wallClockNanos;
-private final JobEvents events = new JobEvents();
+    private final LongSupplier wallClockNanos;
+    private final JobEvents events = new JobEvents();
     private long recoveries;
     private long rescales;
     private long committed;
@@ -33,7 +33,7 @@ private final JobEvents events = new JobEvents();
     private long lastCommitNanos;
 
     JobHistory(String job, ControlState state, long startNanos, LongSupplier wallClockNanos) {
-this.wallClockNanos = wallClockNanos;
+        this.wallClockNanos = wallClockNanos;
         this.job = job;
         this.state = state;
         this.lastCommitNanos = startNanos;
@@ -53,49 +53,54 @@ this.wallClockNanos = wallClockNanos;
                 isSnapshotForUpgrade = begun.operation().isForUpgrade();
             }
             case Decision.SnapshotAborted(var generation, var snapshot, var reason) -> {
-aborted++;
-ended(snapshot, nowNanos, Optional.empty(), Optional.of(reason));
-}
-case Decision.GenerationBroken(var generation, var reason) when !isStartPlanned -> failed(generation, reason);
-case Decision.RescaleAborted rescale -> failed(rescale.generation(), "a rescale was aborted: " + rescale.reason());
+                aborted++;
+                ended(snapshot, nowNanos, Optional.empty(), Optional.of(reason));
+            }
+            case Decision.GenerationBroken(var generation, var reason)
+            when !isStartPlanned -> failed(generation, reason);
+            case Decision.RescaleAborted rescale ->
+                failed(rescale.generation(), "a rescale was aborted: " + rescale.reason());
             case Decision.SnapshotCommitted snapshot -> {
                 committed++;
                 isStartPlanned = isSnapshotForUpgrade;
                 lastCommitNanos = nowNanos;
                 lastDurationNanos = begunNanos.map(begun -> nowNanos - begun);
-ended(snapshot.snapshot().snapshot(), nowNanos, Optional.of(bytesOf(snapshot.snapshot())), Optional.empty());
+                ended(
+                        snapshot.snapshot().snapshot(),
+                        nowNanos,
+                        Optional.of(bytesOf(snapshot.snapshot())),
+                        Optional.empty());
             }
             default -> {}
         }
     }
 
     private void ended(long snapshot, long nowNanos, Optional<Long> bytes, Optional<String> abortedBecause) {
-var duration = begunNanos.map(begun -> TimeUnit.NANOSECONDS.toMillis(nowNanos - begun));
-events.add(new SnapshotEvent(epochMillis(), snapshot, duration, bytes, abortedBecause));
-}
+        var duration = begunNanos.map(begun -> TimeUnit.NANOSECONDS.toMillis(nowNanos - begun));
+        events.add(new SnapshotEvent(epochMillis(), snapshot, duration, bytes, abortedBecause));
+    }
 
-private void failed(long generation, String reason) {
-events.add(new Failure(epochMillis(), generation, Optional.empty(), reason, Optional.empty()));
-}
+    private void failed(long generation, String reason) {
+        events.add(new Failure(epochMillis(), generation, Optional.empty(), reason, Optional.empty()));
+    }
 
-private long epochMillis() {
-return TimeUnit.NANOSECONDS.toMillis(wallClockNanos.getAsLong());
-}
+    private long epochMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(wallClockNanos.getAsLong());
+    }
 
-private static long bytesOf(CommittedSnapshot snapshot) {
-return snapshot.parts().stream().mapToLong(SnapshotPart::bytes).sum();
-}
+    private static long bytesOf(CommittedSnapshot snapshot) {
+        return snapshot.parts().stream().mapToLong(SnapshotPart::bytes).sum();
+    }
 
-JobEvents events() {
-return events;
-}
+    JobEvents events() {
+        return events;
+    }
 
-JobSummary summary(Optional<Recommendation> recommendation, long nowNanos) {
+    JobSummary summary(Optional<Recommendation> recommendation, long nowNanos) {
         var snapshots = new SnapshotMetrics(
                 committed,
                 aborted,
-                state.lastCommitted()
-                        .map(JobHistory::bytesOf),
+                state.lastCommitted().map(JobHistory::bytesOf),
                 lastDurationNanos.map(TimeUnit.NANOSECONDS::toMillis),
                 TimeUnit.NANOSECONDS.toMillis(nowNanos - lastCommitNanos));
         return new JobSummary(

@@ -97,10 +97,10 @@ final class JobMonitor {
 
     private void publish() {
         publishedNanos = node.nowNanos();
-share();
-if (!sharesBoard || isLeader.getAsBoolean()) {
-clues().failures().forEach(history.events()::add);
-}
+        share();
+        if (!sharesBoard || isLeader.getAsBoolean()) {
+            clues().failures().forEach(history.events()::add);
+        }
         if (!sharesBoard) { // the nodes of one process have no meters of their own
             var own = worker.latest();
             meters.update(summary().with(own.sources(), own.measurements().orElse(Measurements.NONE)));
@@ -177,19 +177,22 @@ clues().failures().forEach(history.events()::add);
         return summary().with(report.sources(), report.measurements().orElseGet(board::measurements));
     }
 
-/** Returns the metrics if they are on a board that any thread may read. */
-Optional<JobMetrics> sharedMetrics() {
-return sharesBoard ? board.metrics() : Optional.empty();
-}
+    /** Returns the metrics if they are on a board that any thread may read. */
+    Optional<JobMetrics> sharedMetrics() {
+        return sharesBoard ? board.metrics() : Optional.empty();
+    }
 
-/** Returns the recent history, and the clues of all workers. A node that is cut off knows only its own worker. */
-Diagnosis diagnosis() {
-var clues = clues();
-clues.failures().forEach(history.events()::add);
-return history.events().with(clues);
-}
+    /** Returns the recent history, and the clues of all workers. A node that is cut off knows only its own worker. */
+    Diagnosis diagnosis() {
+        var clues = clues();
+        clues.failures().forEach(history.events()::add);
+        return history.events().with(clues);
+    }
 
-private Clues clues() {
-return sources().measurements().map(sum -> sum.clues().orElse(Clues.NONE)).orElseGet(board::clues);
-}
+    private Clues clues() {
+        return sources()
+                .measurements()
+                .map(sum -> sum.clues().orElse(Clues.NONE))
+                .orElseGet(board::clues);
+    }
 }

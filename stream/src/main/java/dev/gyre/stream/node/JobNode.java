@@ -1,7 +1,5 @@
 package dev.gyre.stream.node;
 
-import dev.gyre.stream.checkpoint.PartChecks;
-import dev.gyre.core.health.Health;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Farewell;
@@ -13,6 +11,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.Timer;
+import dev.gyre.core.health.Health;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
@@ -22,6 +21,7 @@ import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.checkpoint.PartChecks;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotRouter;
 import dev.gyre.stream.control.Announcement;
@@ -83,7 +83,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final Coordinator coordinator;
     private final SnapshotRouter stores;
     private final SnapshotParts parts;
-private final PartChecks partChecks;
+    private final PartChecks partChecks;
     private final WorkerSupervisor supervisor;
     private final StartupMembership startupMembership;
     private final RequestTracker requests;
@@ -98,7 +98,7 @@ private final PartChecks partChecks;
     private final Drains drains;
     private final NodeHealth health;
     private final SnapshotWatch snapshotWatch;
-private final StopWaiters stopWaiters;
+    private final StopWaiters stopWaiters;
     private Optional<String> leader = Optional.empty();
     private boolean isReadPending;
     private boolean isRefused;
@@ -191,7 +191,7 @@ private final StopWaiters stopWaiters;
                 settings.watcher()::failed);
         coordinator.passThrough(stores.gate());
         this.parts = new SnapshotParts(stores, this::workerId);
-this.partChecks = new PartChecks(parts, stores::isInBucket, node::nowNanos);
+        this.partChecks = new PartChecks(parts, stores::isInBucket, node::nowNanos);
         this.savepoints = new SavepointWriter(numbered, state, stores, settings.startsTogether(), this::ask);
         this.queries = new StateQueries(
                 settings.plan(), settings.types(), this::latestSnapshot, node::background, node.memoryBytes());
@@ -214,11 +214,18 @@ this.partChecks = new PartChecks(parts, stores::isInBucket, node::nowNanos);
         this.leaderWatch = new LeaderWatch(
                 node::nowNanos, settings.timing(), settings.control().heartbeatTimeout());
         this.drains = new Drains(state, this::sendObservation);
-        this.snapshotWatch = new SnapshotWatch(settings.plan().manifest().job(), state, settings.control(), Health.of(node).addGroup(group + "/snapshots"), stores::pollWriting, monitor.worker()::progressTowards,
+        this.snapshotWatch = new SnapshotWatch(
+                settings.plan().manifest().job(),
+                state,
+                settings.control(),
+                Health.of(node).addGroup(group + "/snapshots"),
+                stores::pollWriting,
+                monitor.worker()::progressTowards,
                 observation -> sendObservation(workerId(), observation));
         this.health = new NodeHealth(node, group, state, supervisor, leaderWatch);
-        this.stopWaiters = new StopWaiters(() -> hasQuorum() && (state.phase() == JobPhase.SUSPENDED || state.phase() == JobPhase.COMPLETE));
-if (!settings.startsTogether()) {
+        this.stopWaiters = new StopWaiters(
+                () -> hasQuorum() && (state.phase() == JobPhase.SUSPENDED || state.phase() == JobPhase.COMPLETE));
+        if (!settings.startsTogether()) {
             health.update();
             groups.beforeShutdown(new DrainTask(flags.drainTimeout()));
         }
@@ -304,7 +311,7 @@ if (!settings.startsTogether()) {
                 snapshotWatch.tick(node.nowNanos());
                 autoscaler.ifPresent(driver -> driver.tick(isLeader() && supervisor.hasBegun()));
                 savepoints.renewLease();
-stopWaiters.update(node.nowNanos());
+                stopWaiters.update(node.nowNanos());
                 if (!settings.startsTogether()) {
                     drains.repeat(leaderWatch.hasQuorum());
                     health.update();
@@ -429,22 +436,23 @@ stopWaiters.update(node.nowNanos());
                         .map(last -> new StateQueries.Snapshot(last, parts.storeToRestoreFrom(state, node))));
     }
 
-/** Returns the status in the form that the coordinator has, with this node's notices. */
-Answer.Standing standing(String request) {
-watchLeader();
-var isolation = health.isolation().filter(notice -> !settings.startsTogether());
-if (isolation.isPresent()) {
-return isolatedStatus(request, isolation.get());
-}
+    /** Returns the status in the form that the coordinator has, with this node's notices. */
+    Answer.Standing standing(String request) {
+        watchLeader();
+        var isolation = health.isolation().filter(notice -> !settings.startsTogether());
+        if (isolation.isPresent()) {
+            return isolatedStatus(request, isolation.get());
+        }
 
-var output = coordinator.step(new ControlInput.Requested(new Request.Status(request)), node.nowNanos());
-carryOut(output);
-return output.answers().stream()
-.filter(answer -> answer instanceof Answer.Standing && answer.request().equals(request))
-.map(answer -> ((Answer.Standing) answer).with(notices()))
-.findFirst()
-.orElseThrow();
-}
+        var output = coordinator.step(new ControlInput.Requested(new Request.Status(request)), node.nowNanos());
+        carryOut(output);
+        return output.answers().stream()
+                .filter(answer ->
+                        answer instanceof Answer.Standing && answer.request().equals(request))
+                .map(answer -> ((Answer.Standing) answer).with(notices()))
+                .findFirst()
+                .orElseThrow();
+    }
 
     /** Returns the status of a node without a leader. A state that is still being replayed may be arbitrarily old. */
     private Answer.Standing isolatedStatus(String id, String notice) {
@@ -475,7 +483,7 @@ return output.answers().stream()
         initialSavepoint.notice().ifPresent(notices::add);
         stores.notice().ifPresent(notices::add);
         // A host that keeps no health does not have it among its problems.
-snapshotWatch.notice().filter(overdue -> !notices.contains(overdue)).ifPresent(notices::add);
+        snapshotWatch.notice().filter(overdue -> !notices.contains(overdue)).ifPresent(notices::add);
         notices.addAll(supervisor.notices());
         notices.addAll(monitor.sources().notices());
         return notices;
@@ -492,41 +500,43 @@ snapshotWatch.notice().filter(overdue -> !notices.contains(overdue)).ifPresent(n
     }
 
     /** Returns the metrics if all nodes are in this process. Any thread may call this. */
-Optional<JobMetrics> sharedMetrics() {
-return monitor.sharedMetrics();
-}
+    Optional<JobMetrics> sharedMetrics() {
+        return monitor.sharedMetrics();
+    }
 
-Diagnosis diagnosis() {
-return monitor.diagnosis();
-}
+    Diagnosis diagnosis() {
+        return monitor.diagnosis();
+    }
 
-boolean isSnapshotOverdue() {
-return snapshotWatch.notice().isPresent();
-}
+    boolean isSnapshotOverdue() {
+        return snapshotWatch.notice().isPresent();
+    }
 
-/** Returns a promise of whether the job has stopped, which completes when it has or after a few seconds. */
-Promise<Boolean> awaitStop() {
-return stopWaiters.add(node.nowNanos());
-}
+    /** Returns a promise of whether the job has stopped, which completes when it has or after a few seconds. */
+    Promise<Boolean> awaitStop() {
+        return stopWaiters.add(node.nowNanos());
+    }
 
-SavepointWriter savepoints() {
-return savepoints;
-}
+    SavepointWriter savepoints() {
+        return savepoints;
+    }
 
-/** Returns the numbers of the workers at some nodes, or an error if one of them is unknown. */
-Outcome<List<Integer>> numbersOf(List<String> names) {
-var known = nodes();
-for (var name : names) {
-if (!known.contains(name)) {
-return new Outcome.Failed<>(new RpcError(
-hasQuorum() ? ErrorCode.NODE_NOT_FOUND : ErrorCode.TEMPORARILY_UNAVAILABLE,
-name + " is not a node of this job as " + node.nodeId() + " knows it: " + (settings.startsTogether() ? "" : "add it with add_node, or ") + "specify some of " + known));
-}
-}
-return new Outcome.Ok<>(names.stream().map(known::indexOf).distinct().toList());
-}
+    /** Returns the numbers of the workers at some nodes, or an error if one of them is unknown. */
+    Outcome<List<Integer>> numbersOf(List<String> names) {
+        var known = nodes();
+        for (var name : names) {
+            if (!known.contains(name)) {
+                return new Outcome.Failed<>(new RpcError(
+                        hasQuorum() ? ErrorCode.NODE_NOT_FOUND : ErrorCode.TEMPORARILY_UNAVAILABLE,
+                        name + " is not a node of this job as " + node.nodeId() + " knows it: "
+                                + (settings.startsTogether() ? "" : "add it with add_node, or ") + "specify some of "
+                                + known));
+            }
+        }
+        return new Outcome.Ok<>(names.stream().map(known::indexOf).distinct().toList());
+    }
 
-/** Returns the job's graph with {@code metrics} on it, as an SVG document. Any thread may call this. */
+    /** Returns the job's graph with {@code metrics} on it, as an SVG document. Any thread may call this. */
     String draw(JobMetrics metrics) {
         return graph.draw(metrics);
     }
@@ -636,7 +646,7 @@ return new Outcome.Ok<>(names.stream().map(known::indexOf).distinct().toList());
                     coordinate(new ControlInput.ProposalEnded(ProposalOutcome.COMMITTED));
                 }
                 requests.completeAnswered();
-stopWaiters.update(node.nowNanos());
+                stopWaiters.update(node.nowNanos());
                 drains.stateChanged();
                 beginWhenCaughtUp();
             }

@@ -24,8 +24,9 @@ public record Measurements(
         List<PartitionMetrics> partitions,
         List<StageMetrics> stages,
         List<OperatorMetrics> operators,
-        List<WorkerMetrics> workers, Optional<Clues> clues) {
- static final Measurements NONE = new Measurements(List.of(), List.of(), List.of(), List.of());
+        List<WorkerMetrics> workers,
+        Optional<Clues> clues) {
+    static final Measurements NONE = new Measurements(List.of(), List.of(), List.of(), List.of());
 
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -37,25 +38,32 @@ public record Measurements(
             .thenComparingLong(partition -> partition.lagBytes().orElse(0L))
             .thenComparingLong(partition -> partition.lagMillis().orElse(0L));
 
-    Measurements(List<PartitionMetrics> partitions, List<StageMetrics> stages, List<OperatorMetrics> operators, List<WorkerMetrics> workers) {
-this(partitions, stages, operators, workers, Optional.empty());
-}
+    Measurements(
+            List<PartitionMetrics> partitions,
+            List<StageMetrics> stages,
+            List<OperatorMetrics> operators,
+            List<WorkerMetrics> workers) {
+        this(partitions, stages, operators, workers, Optional.empty());
+    }
 
-Measurements with(Clues others) {
-return new Measurements(partitions, stages, operators, workers, Optional.of(others).filter(some -> !some.equals(Clues.NONE)));
-}
+    Measurements with(Clues others) {
+        return new Measurements(
+                partitions, stages, operators, workers, Optional.of(others).filter(some -> !some.equals(Clues.NONE)));
+    }
 
-/** Returns the measurements of several workers, or of the successive workers of one node, as one. */
+    /** Returns the measurements of several workers, or of the successive workers of one node, as one. */
     static Measurements sum(Collection<Measurements> all) {
         var partitions = merge(flatten(all, Measurements::partitions), Measurements::key, Measurements::newer).stream()
                 .sorted(BY_LAG.reversed().thenComparing(BY_NAME))
                 .limit(JobMetrics.MAX_PARTITIONS)
                 .sorted(BY_NAME);
         return new Measurements(
-                partitions.toList(),
-                merge(flatten(all, Measurements::stages), StageMetrics::stage, Measurements::plus),
-                merge(flatten(all, Measurements::operators), OperatorMetrics::operator, Measurements::plus),
-                flatten(all, Measurements::workers).toList()).with(Clues.sum(all.stream().flatMap(each -> each.clues.stream()).toList()));
+                        partitions.toList(),
+                        merge(flatten(all, Measurements::stages), StageMetrics::stage, Measurements::plus),
+                        merge(flatten(all, Measurements::operators), OperatorMetrics::operator, Measurements::plus),
+                        flatten(all, Measurements::workers).toList())
+                .with(Clues.sum(
+                        all.stream().flatMap(each -> each.clues.stream()).toList()));
     }
 
     private static <T> Stream<T> flatten(Collection<Measurements> all, Function<Measurements, List<T>> part) {

@@ -45,11 +45,13 @@ public final class MetricsBoard {
     }
 
     /** Returns the clues of all workers together. */
-Clues clues() {
-return Clues.sum(reports().stream().flatMap(report -> report.measurements().flatMap(Measurements::clues).stream()).toList());
-}
+    Clues clues() {
+        return Clues.sum(reports().stream()
+                .flatMap(report -> report.measurements().flatMap(Measurements::clues).stream())
+                .toList());
+    }
 
-/** Returns the status of each source over all workers, in order of name. */
+    /** Returns the status of each source over all workers, in order of name. */
     public List<SourceStatus> sources() {
         return sum().sources();
     }

@@ -58,7 +58,8 @@ final class NodeCalls {
         pending.add(abort);
         if (isClosed || pending.size() > StateQueries.MAX_PENDING) {
             pending.remove(abort);
-            var overloaded = unavailable(StateQueries.MAX_PENDING + " " + kind + " are already in progress: retry later");
+            var overloaded =
+                    unavailable(StateQueries.MAX_PENDING + " " + kind + " are already in progress: retry later");
             return CompletableFuture.completedFuture(new Outcome.Failed<>(isClosed ? closed : overloaded));
         }
 

@@ -27,7 +27,7 @@ public final class NodeHandle implements JobHandle {
     public static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     /** The timeout of a query or a change. */
-public static final Duration TIMEOUT = Duration.ofMinutes(2);
+    public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     /** A savepoint may have to copy a large state. */
     public static final Duration SAVEPOINT_TIMEOUT = Duration.ofHours(1);

@@ -1,8 +1,8 @@
 package dev.gyre.stream.node;
 
-import dev.gyre.core.ErrorCode;
 import static dev.gyre.stream.async.Promises.all;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -97,29 +97,36 @@ final class SavepointWriter {
     }
 
     /** Deletes the savepoint at an absolute path or a URL. */
-Promise<Answer> delete(String id, String folder) {
-SavepointOutput savepoint;
-try {
-savepoint = SavepointOutput.of(folder, store.location(), isLocal, node::background);
-} catch (IllegalArgumentException e) {
-return refused(id, String.valueOf(e.getMessage()));
-}
-if (state.lastCommitted().isEmpty() && (state.savepoint().isPresent() || !state.hasRun())) {
-return refused(id, "the job has not committed a snapshot yet, and may need a savepoint to start from: retry after its first snapshot");
-}
+    Promise<Answer> delete(String id, String folder) {
+        SavepointOutput savepoint;
+        try {
+            savepoint = SavepointOutput.of(folder, store.location(), isLocal, node::background);
+        } catch (IllegalArgumentException e) {
+            return refused(id, String.valueOf(e.getMessage()));
+        }
+        if (state.lastCommitted().isEmpty() && (state.savepoint().isPresent() || !state.hasRun())) {
+            return refused(
+                    id,
+                    "the job has not committed a snapshot yet, and may need a savepoint to start from: retry after its first snapshot");
+        }
 
-var answer = new Promise<Answer>();
-var place = savepoint.place();
-Outcomes.whenDone(
-savepoint.delete(),
-existed -> answer.complete(new Outcome.Ok<>(new Answer.Done(id, existed ? "deleted the savepoint in " + place : "there is no savepoint in " + place))),
-error -> answer.complete(new Outcome.Ok<>(error.code().equals(ErrorCode.PRECONDITION_FAILED)
-? new Answer.Refused(id, error.text())
-: new Answer.Failed(id, "the savepoint in " + place + " is not deleted completely: " + error.text() + ". Repeat the request"))));
-return answer;
-}
+        var answer = new Promise<Answer>();
+        var place = savepoint.place();
+        Outcomes.whenDone(
+                savepoint.delete(),
+                existed -> answer.complete(new Outcome.Ok<>(new Answer.Done(
+                        id, existed ? "deleted the savepoint in " + place : "there is no savepoint in " + place))),
+                error -> answer.complete(new Outcome.Ok<>(
+                        error.code().equals(ErrorCode.PRECONDITION_FAILED)
+                                ? new Answer.Refused(id, error.text())
+                                : new Answer.Failed(
+                                        id,
+                                        "the savepoint in " + place + " is not deleted completely: " + error.text()
+                                                + ". Repeat the request"))));
+        return answer;
+    }
 
-/** Returns this node's data folder, and those that the other nodes have if they run on the same machine. */
+    /** Returns this node's data folder, and those that the other nodes have if they run on the same machine. */
     private List<Path> dataFolders() {
         return node.storage().folder().map(Path::toAbsolutePath).stream()
                 .flatMap(own ->

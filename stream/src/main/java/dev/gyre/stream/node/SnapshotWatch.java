@@ -1,9 +1,8 @@
 package dev.gyre.stream.node;
 
-import java.util.function.LongUnaryOperator;
-import dev.gyre.core.health.Severity;
-import dev.gyre.core.health.Section;
 import dev.gyre.core.health.Finding;
+import dev.gyre.core.health.Section;
+import dev.gyre.core.health.Severity;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.ControlState;
@@ -14,6 +13,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 
 /**
  * One node's watch over snapshots that take long. It keeps one that advances from timing out, and notices one that is
@@ -28,30 +28,37 @@ final class SnapshotWatch {
 
     private final ControlState state;
     private final ControlSettings settings;
-private final String job;
-private final Section health;
-private final LongUnaryOperator barrierProgress;
+    private final String job;
+    private final Section health;
+    private final LongUnaryOperator barrierProgress;
     private final BooleanSupplier hasWritten;
     private final Consumer<Observation> leader;
     private long underWay;
     private long signNanos;
-private long progressAtSign;
+    private long progressAtSign;
     private long committed = -1;
     private long committedNanos;
-private Optional<String> notice = Optional.empty();
+    private Optional<String> notice = Optional.empty();
 
     /**
- * Creates a watch.
- *
- * @param health gets a finding while a snapshot is overdue
- * @param hasWritten returns whether the node has written since the last call
- * @param barrierProgress returns a number that changes while the node's worker approaches the barrier of a snapshot
- */
-SnapshotWatch(String job, ControlState state, ControlSettings settings, Section health, BooleanSupplier hasWritten, LongUnaryOperator barrierProgress, Consumer<Observation> leader) {
-this.job = job;
-this.health = health;
-this.barrierProgress = barrierProgress;
-this.state = state;
+     * Creates a watch.
+     *
+     * @param health gets a finding while a snapshot is overdue
+     * @param hasWritten returns whether the node has written since the last call
+     * @param barrierProgress returns a number that changes while the node's worker approaches the barrier of a snapshot
+     */
+    SnapshotWatch(
+            String job,
+            ControlState state,
+            ControlSettings settings,
+            Section health,
+            BooleanSupplier hasWritten,
+            LongUnaryOperator barrierProgress,
+            Consumer<Observation> leader) {
+        this.job = job;
+        this.health = health;
+        this.barrierProgress = barrierProgress;
+        this.state = state;
         this.settings = settings;
         this.hasWritten = hasWritten;
         this.leader = leader;
@@ -64,22 +71,24 @@ this.state = state;
             committedNanos = nowNanos;
         }
         var overdue = overdue(nowNanos);
-if (!overdue.equals(notice)) {
-notice = overdue;
-health.report(overdue.stream().map(text -> new Finding("snapshots", Severity.WARNING, text)).toList());
-}
+        if (!overdue.equals(notice)) {
+            notice = overdue;
+            health.report(overdue.stream()
+                    .map(text -> new Finding("snapshots", Severity.WARNING, text))
+                    .toList());
+        }
 
-long current = state.operation().orElse(null) instanceof Operation.Snapshot snapshot ? snapshot.snapshot() : 0;
+        long current = state.operation().orElse(null) instanceof Operation.Snapshot snapshot ? snapshot.snapshot() : 0;
         if (current != underWay) {
             underWay = current;
-progressAtSign = barrierProgress.applyAsLong(current);
+            progressAtSign = barrierProgress.applyAsLong(current);
             signNanos = nowNanos;
         } else if (current != 0
                 && nowNanos - signNanos >= settings.snapshotTimeout().toNanos() / SIGNS_PER_TIMEOUT) {
             signNanos = nowNanos;
             long before = progressAtSign;
-progressAtSign = barrierProgress.applyAsLong(current);
-if (hasWritten.getAsBoolean() || progressAtSign != before) {
+            progressAtSign = barrierProgress.applyAsLong(current);
+            if (hasWritten.getAsBoolean() || progressAtSign != before) {
                 leader.accept(new Observation.SnapshotWanted(state.generation(), current, false));
             }
         }
@@ -90,11 +99,11 @@ if (hasWritten.getAsBoolean() || progressAtSign != before) {
     }
 
     /** Returns a notice if a snapshot is overdue. */
-Optional<String> notice() {
-return notice;
-}
+    Optional<String> notice() {
+        return notice;
+    }
 
-private Optional<String> overdue(long nowNanos) {
+    private Optional<String> overdue(long nowNanos) {
         return settings.snapshotInterval()
                 .map(GRACE::plus)
                 .filter(limit -> committed >= 0 && nowNanos - committedNanos > limit.toNanos())

@@ -1,11 +1,10 @@
 package dev.gyre.stream.node;
 
-import java.util.concurrent.TimeUnit;
-import dev.gyre.stream.node.Diagnosis.Failure;
 import dev.gyre.core.NodeContext;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.node.Diagnosis.Failure;
 import dev.gyre.stream.node.MetricsReport.Warning;
 import dev.gyre.stream.stage.SourceSample;
 import dev.gyre.stream.stage.StageProbe;
@@ -17,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,8 +37,8 @@ final class WorkerMonitor {
     /** The longest warning, in characters. */
     private static final int MAX_WARNING = 1000;
 
-/** How long a failure is reported, so that it reaches all nodes although an election intervenes. */
-private static final long FAILURE_NANOS = 20 * NANOS_PER_SECOND;
+    /** How long a failure is reported, so that it reaches all nodes although an election intervenes. */
+    private static final long FAILURE_NANOS = 20 * NANOS_PER_SECOND;
 
     private final NodeContext<?, ?> node;
     private final Plan plan;
@@ -50,8 +50,8 @@ private static final long FAILURE_NANOS = 20 * NANOS_PER_SECOND;
     private MetricsReport latest = MetricsReport.EMPTY;
     private long sampledNanos;
     private boolean isUrgent;
-private List<Failure> failures = List.of();
-private long failedNanos;
+    private List<Failure> failures = List.of();
+    private long failedNanos;
 
     /** The worker that is running. */
     private static final class Current {
@@ -129,9 +129,11 @@ private long failedNanos;
                         source -> samples.put(source.name(), source.partitions().sample(asksSources)));
         long nowNanos = node.nowNanos();
         var slowest = worker.stages.notices().stream()
-.flatMap(each -> each.notice().slowest().map(one -> Clues.partition(each.operator(), one)).stream());
-var clues = new Clues(List.of(), worker.probe.frequentKeys(node.nodeId(), nowNanos - sampledNanos), slowest.toList());
-worker.sampled = read(worker).since(worker.sampled, nowNanos - sampledNanos).with(clues);
+                .flatMap(each -> each.notice().slowest().map(one -> Clues.partition(each.operator(), one)).stream());
+        var clues = new Clues(
+                List.of(), worker.probe.frequentKeys(node.nodeId(), nowNanos - sampledNanos), slowest.toList());
+        worker.sampled =
+                read(worker).since(worker.sampled, nowNanos - sampledNanos).with(clues);
         sampledNanos = nowNanos;
         isUrgent = false;
         var measured = Measurements.sum(List.of(closed, worker.sampled));
@@ -169,19 +171,25 @@ worker.sampled = read(worker).since(worker.sampled, nowNanos - sampledNanos).wit
     }
 
     /** Publishes the exception that has ended a generation at this node. */
-void failed(long generation, String reason, Throwable cause) {
-var failure = new Failure(TimeUnit.NANOSECONDS.toMillis(node.wallClockNanos()), generation, Optional.of(node.nodeId()), DisplayText.of(reason, MAX_WARNING), Optional.of(StackTraces.of(cause)));
-failures = Clues.sum(List.of(Clues.of(List.of(failure)), Clues.of(failures))).failures();
-failedNanos = node.nowNanos();
-publish(latest, latest.measurements().orElse(Measurements.NONE).with(Clues.NONE));
-}
+    void failed(long generation, String reason, Throwable cause) {
+        var failure = new Failure(
+                TimeUnit.NANOSECONDS.toMillis(node.wallClockNanos()),
+                generation,
+                Optional.of(node.nodeId()),
+                DisplayText.of(reason, MAX_WARNING),
+                Optional.of(StackTraces.of(cause)));
+        failures = Clues.sum(List.of(Clues.of(List.of(failure)), Clues.of(failures)))
+                .failures();
+        failedNanos = node.nowNanos();
+        publish(latest, latest.measurements().orElse(Measurements.NONE).with(Clues.NONE));
+    }
 
-/** Returns a number that changes for as long as the worker approaches the barrier of a snapshot. */
-long progressTowards(long snapshot) {
-return current == null ? 0 : current.stages.progressTowards(snapshot);
-}
+    /** Returns a number that changes for as long as the worker approaches the barrier of a snapshot. */
+    long progressTowards(long snapshot) {
+        return current == null ? 0 : current.stages.progressTowards(snapshot);
+    }
 
-/**
+    /**
      * Publishes the final counts of a worker that is being closed. This calls no user code that may throw.
      *
      * @param keepsWarnings whether the latest warnings remain in the job's status
@@ -212,10 +220,10 @@ return current == null ? 0 : current.stages.progressTowards(snapshot);
             }
         }
         if (node.nowNanos() - failedNanos > FAILURE_NANOS) {
-failures = List.of();
-}
-var clues = Clues.sum(List.of(measured.clues().orElse(Clues.NONE), Clues.of(failures)));
-latest = report.withMeasurements(Optional.of(measured.with(clues)));
+            failures = List.of();
+        }
+        var clues = Clues.sum(List.of(measured.clues().orElse(Clues.NONE), Clues.of(failures)));
+        latest = report.withMeasurements(Optional.of(measured.with(clues)));
         onReport.accept(latest);
     }
 }

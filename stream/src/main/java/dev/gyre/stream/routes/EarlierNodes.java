@@ -1,9 +1,9 @@
 package dev.gyre.stream.routes;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
@@ -42,31 +42,38 @@ record EarlierNodes(Connection connection) {
             case "/status" -> status(message, id, timeout);
             case "/await" ->
                 status(message, id, timeout)
-                        .thenApplyAsync(Function.identity(), CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS));
+                        .thenApplyAsync(
+                                Function.identity(),
+                                CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS));
             default -> send(message, timeout, reply -> completedFuture(new Outcome.Ok<>(response(route, id, reply))));
         };
     }
 
     private CompletableFuture<Outcome<RouteReply>> send(
             Object message, Duration timeout, Function<JsonNode, CompletableFuture<Outcome<RouteReply>>> next) {
-        return connection.send(toJson(message), timeout).thenCompose(outcome -> outcome instanceof Outcome.Ok<JsonNode>(var reply)
-                        && Replies.error(reply).isEmpty()
-                ? next.apply(reply)
-                : completedFuture(outcome.map(error -> RouteReply.problem(Replies.error(error).orElseThrow()))));
+        return connection
+                .send(toJson(message), timeout)
+                .thenCompose(outcome -> outcome instanceof Outcome.Ok<JsonNode>(var reply)
+                                && Replies.error(reply).isEmpty()
+                        ? next.apply(reply)
+                        : completedFuture(outcome.map(
+                                error -> RouteReply.problem(Replies.error(error).orElseThrow()))));
     }
 
     private static ObjectNode toJson(Object message) {
-var json = JsonNodeFactory.instance.objectNode();
-return switch (message) {
-case JobControl control -> CONTROLS.toTree(control);
-case JobMessage.Asked(var request) -> json.put("type", "asked").set("request", REQUESTS.toTree(request));
-case JobMessage.JobSavepoint(var folder) -> json.put("type", "job_savepoint").put("folder", folder);
-case JobMessage.ForJob(var job, var request) -> json.put("type", "for_job").put("job", job).set("request", toJson(request));
-default -> JobRoutes.QUERIES.toTree((QueryMessage) message);
-};
-}
+        var json = JsonNodeFactory.instance.objectNode();
+        return switch (message) {
+            case JobControl control -> CONTROLS.toTree(control);
+            case JobMessage.Asked(var request) -> json.put("type", "asked").set("request", REQUESTS.toTree(request));
+            case JobMessage.JobSavepoint(var folder) ->
+                json.put("type", "job_savepoint").put("folder", folder);
+            case JobMessage.ForJob(var job, var request) ->
+                json.put("type", "for_job").put("job", job).set("request", toJson(request));
+            default -> JobRoutes.QUERIES.toTree((QueryMessage) message);
+        };
+    }
 
-private static RouteReply response(JobRoute route, String id, JsonNode reply) {
+    private static RouteReply response(JobRoute route, String id, JsonNode reply) {
         return switch (route.path()) {
             case "/graph" -> RouteReply.of(JobRoutes.TEXT, reply.path("text").asText());
             case "/graph.svg" -> RouteReply.of(JobRoutes.SVG, reply.path("svg").asText());
@@ -75,7 +82,9 @@ private static RouteReply response(JobRoute route, String id, JsonNode reply) {
             default -> {
                 var answer = reply.path("answer");
                 yield answer.isObject()
-                        ? RouteReply.json(answer.path("type").asText().equals("done") ? RouteReply.OK : RouteReply.CONFLICT, answer)
+                        ? RouteReply.json(
+                                answer.path("type").asText().equals("done") ? RouteReply.OK : RouteReply.CONFLICT,
+                                answer)
                         : RouteReply.of(new Answer.Done(id, "the job has carried out the request"));
             }
         };
@@ -85,20 +94,32 @@ private static RouteReply response(JobRoute route, String id, JsonNode reply) {
     private CompletableFuture<Outcome<RouteReply>> status(Object jobStatus, String id, Duration timeout) {
         JobMessage asked = new JobMessage.Asked(new Request.Status(id));
         var numbered = jobStatus instanceof JobControl.ToJob named ? new JobMessage.ForJob(named.job(), asked) : asked;
-        return send(numbered, timeout, first -> send(jobStatus, timeout, details -> {
-            ObjectNode status = ((ObjectNode) first).withObjectProperty("answer");
-            for (var field : List.of("generation", "version", "snapshot", "operation", "notices", "sources", "desiredWorkers", "leader", "programs")) {
-                if (details.has(field)) {
-                    status.set(field, details.get(field));
-                }
-            }
-            status.put("phase", details.path("phase").asText().toUpperCase(Locale.ROOT));
-            status.set("workerNodes", details.path("workers"));
-            status.set("aliveNodes", details.path("alive"));
-            status.put("hasQuorum", details.path("quorum").asBoolean(details.hasNonNull("leader")));
-            status.put("isRescaling", details.path("rescaling").asBoolean());
-            return completedFuture(new Outcome.Ok<>(RouteReply.json(RouteReply.OK, status)));
-        }));
+        return send(
+                numbered,
+                timeout,
+                first -> send(jobStatus, timeout, details -> {
+                    ObjectNode status = ((ObjectNode) first).withObjectProperty("answer");
+                    for (var field : List.of(
+                            "generation",
+                            "version",
+                            "snapshot",
+                            "operation",
+                            "notices",
+                            "sources",
+                            "desiredWorkers",
+                            "leader",
+                            "programs")) {
+                        if (details.has(field)) {
+                            status.set(field, details.get(field));
+                        }
+                    }
+                    status.put("phase", details.path("phase").asText().toUpperCase(Locale.ROOT));
+                    status.set("workerNodes", details.path("workers"));
+                    status.set("aliveNodes", details.path("alive"));
+                    status.put("hasQuorum", details.path("quorum").asBoolean(details.hasNonNull("leader")));
+                    status.put("isRescaling", details.path("rescaling").asBoolean());
+                    return completedFuture(new Outcome.Ok<>(RouteReply.json(RouteReply.OK, status)));
+                }));
     }
 
     /** Adds the fields that the status of an earlier release lacks. The workers of a {@code JobServer} had no names. */
@@ -110,7 +131,8 @@ private static RouteReply response(JobRoute route, String id, JsonNode reply) {
                 status.putIfAbsent(field.equals("alive") ? "aliveNodes" : "workerNodes", names);
             }
             List.of("sources", "programs").forEach(field -> status.putIfAbsent(field, status.arrayNode()));
-            List.of("isRescaling", "isSnapshotOverdue").forEach(field -> status.putIfAbsent(field, status.booleanNode(false)));
+            List.of("isRescaling", "isSnapshotOverdue")
+                    .forEach(field -> status.putIfAbsent(field, status.booleanNode(false)));
             status.putIfAbsent("hasQuorum", status.booleanNode(true));
         }
         return json;

@@ -1,5 +1,6 @@
 package dev.gyre.stream.routes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.loop.Alias;
 import dev.gyre.stream.query.QueryMessage;
 import java.net.URLEncoder;
@@ -27,9 +28,14 @@ public record JobRoute(String method, String path, String query) implements Rout
     public static JobRoute of(QueryMessage.JobQuery query) {
         return get("/query")
                 .with("operator", query.operator())
-                .with("key", query.key().toString())
+                .with("key", text(query.key()))
                 .with("state", Optional.ofNullable(query.state()))
-                .with("entry", Optional.ofNullable(query.entry()).map(Object::toString));
+                .with("entry", Optional.ofNullable(query.entry()).map(JobRoute::text));
+    }
+
+    /** Returns a key as a person would write it, since that is what the rules of an authorizer expect. */
+    private static String text(JsonNode key) {
+        return key.isTextual() && !key.asText().matches("(?s)[{\\[\"].*") ? key.asText() : key.toString();
     }
 
     /** Returns a copy with a further parameter. */

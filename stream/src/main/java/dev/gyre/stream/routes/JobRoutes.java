@@ -104,7 +104,8 @@ public final class JobRoutes {
 
         @Override
         public String toString() {
-            return kind.method() + " " + path + (parameters.isEmpty() ? "" : " (" + String.join(", ", parameters) + ")");
+            return kind.method() + " " + path
+                    + (parameters.isEmpty() ? "" : " (" + String.join(", ", parameters) + ")");
         }
     }
 
@@ -117,16 +118,36 @@ public final class JobRoutes {
             new Route("/resume", Kind.CHANGE, query -> ask(Request.Resume::new)),
             new Route("/savepoint", Kind.CHANGE, JobRoutes::savepoint, "folder"),
             new Route("/delete-savepoint", Kind.CHANGE, JobRoutes::deleteSavepoint, "folder"),
-            new Route("/graph", Kind.READ, query -> graph(job -> RouteReply.of(TEXT, job.text().get()))),
-            new Route("/graph.svg", Kind.READ, query -> graph(job -> RouteReply.of(SVG, job.svg().get()))),
-            new Route("/metrics", Kind.READ, query -> metrics((job, all) -> RouteReply.of(PROMETHEUS, PrometheusText.of(all)))),
+            new Route(
+                    "/graph",
+                    Kind.READ,
+                    query -> graph(job -> RouteReply.of(TEXT, job.text().get()))),
+            new Route(
+                    "/graph.svg",
+                    Kind.READ,
+                    query -> graph(job -> RouteReply.of(SVG, job.svg().get()))),
+            new Route(
+                    "/metrics",
+                    Kind.READ,
+                    query -> metrics((job, all) -> RouteReply.of(PROMETHEUS, PrometheusText.of(all)))),
             new Route("/metrics.json", Kind.READ, query -> metrics((job, all) -> RouteReply.json(OK, all.toJson()))),
             new Route("/metrics.svg", Kind.READ, query -> metrics((job, all) -> RouteReply.of(SVG, job.draw(all)))),
             new Route("/history", Kind.READ, query -> diagnosis(Diagnosis::withoutDetails)),
             new Route("/diagnosis", Kind.DETAILS, query -> diagnosis(UnaryOperator.identity())),
             new Route("/names", Kind.READ, query -> Call.of(new JobControl.JobStatus(), JobRoutes::names)),
-            new Route("/query", Kind.QUERY, JobRoutes::query,
-                    "operator", "key", "state", "entry", "from", "after", "to", "before", "limit"));
+            new Route(
+                    "/query",
+                    Kind.QUERY,
+                    JobRoutes::query,
+                    "operator",
+                    "key",
+                    "state",
+                    "entry",
+                    "from",
+                    "after",
+                    "to",
+                    "before",
+                    "limit"));
 
     private JobRoutes() {}
 
@@ -250,13 +271,15 @@ public final class JobRoutes {
 
     private static Call ask(Function<String, Request> request) {
         return new Call(
-                id -> Optional.of(new JobMessage.Asked(request.apply(id))), job -> reply(job.handle().ask(request)));
+                id -> Optional.of(new JobMessage.Asked(request.apply(id))),
+                job -> reply(job.handle().ask(request)));
     }
 
     private static Call rescale(QueryParameters query) throws BadRequest {
         var given = query.givenAmong(List.of("workers", "onto", "nodes"));
         if (given.size() > 1) {
-            throw new BadRequest("POST /rescale: " + given.get(0) + " and " + given.get(1) + " are both given; remove one");
+            throw new BadRequest(
+                    "POST /rescale: " + given.get(0) + " and " + given.get(1) + " are both given; remove one");
         }
         if (given.isEmpty()) {
             throw new BadRequest("POST /rescale: one of workers, onto and nodes is required; " + RESCALE_USAGE);
@@ -266,27 +289,33 @@ public final class JobRoutes {
         var but = ", but was " + quote(text) + "; " + RESCALE_USAGE;
         switch (given.getFirst()) {
             case "workers" -> {
-                int count = QueryParameters.number(text, 1, "POST /rescale: workers must be an integer of at least 1" + but);
+                int count = QueryParameters.number(
+                        text, 1, "POST /rescale: workers must be an integer of at least 1" + but);
                 return ask(id -> new Request.RescaleTo(id, count));
             }
             case "onto" -> {
                 var workers = QueryParameters.numbers(
-                        text, "POST /rescale: onto must be a comma-separated list of distinct worker numbers from 0" + but);
+                        text,
+                        "POST /rescale: onto must be a comma-separated list of distinct worker numbers from 0" + but);
                 return ask(id -> new Request.RescaleOnto(id, workers));
             }
             default -> {
                 var nodes = List.of(text.split(",", -1));
                 if (nodes.contains("")) {
-                    throw new BadRequest("POST /rescale: nodes must be a comma-separated list such as n0,n2, but was " + quote(text));
+                    throw new BadRequest("POST /rescale: nodes must be a comma-separated list such as n0,n2, but was "
+                            + quote(text));
                 }
-                return Call.of(new JobControl.RescaleOnto(nodes), job -> reply(job.handle().rescaleOnto(nodes)));
+                return Call.of(
+                        new JobControl.RescaleOnto(nodes),
+                        job -> reply(job.handle().rescaleOnto(nodes)));
             }
         }
     }
 
     private static Call savepoint(QueryParameters query) throws BadRequest {
         var place = place(query, "POST /savepoint: folder must be the absolute path of a new folder, or a URL");
-        return Call.of(new JobMessage.JobSavepoint(place), job -> reply(job.handle().savepointAt(place)));
+        return Call.of(
+                new JobMessage.JobSavepoint(place), job -> reply(job.handle().savepointAt(place)));
     }
 
     private static Call deleteSavepoint(QueryParameters query) throws BadRequest {
@@ -321,6 +350,7 @@ public final class JobRoutes {
                 key.orElseGet(range::orElseThrow),
                 query.value("state").orElse(null),
                 key.isEmpty() ? null : entry.or(() -> range).orElse(null));
-        return Call.of(request, job -> reply(job.handle().query(request), ok -> RouteReply.json(OK, QUERIES.toTree(ok))));
+        return Call.of(
+                request, job -> reply(job.handle().query(request), ok -> RouteReply.json(OK, QUERIES.toTree(ok))));
     }
 }

@@ -5,11 +5,12 @@ import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.node.JobMeters;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.LongConsumer;
 
-/** One scrape of a job's meters in the text format of Prometheus, with the names that they have in a cluster. */
-final class PrometheusText implements Monitoring {
+/** One scrape in the text format of Prometheus, for a process that has no registry of meters. */
+public final class PrometheusText implements Monitoring {
     /** The lines of each meter, which the format requires to be adjacent. */
     private final SortedMap<String, StringBuilder> meters;
 
@@ -21,9 +22,15 @@ final class PrometheusText implements Monitoring {
         this.labels = labels;
     }
 
+    /** Returns the meters of a job, with the names that they have in a cluster. */
     static String of(JobMetrics metrics) {
+        return of(text -> new JobMeters(text, metrics.job()).update(metrics));
+    }
+
+    /** Returns the meters that {@code source} sets. */
+    public static String of(Consumer<Monitoring> source) {
         var text = new PrometheusText(new TreeMap<>(), "");
-        new JobMeters(text, metrics.job()).update(metrics);
+        source.accept(text);
         return String.join("", text.meters.values());
     }
 

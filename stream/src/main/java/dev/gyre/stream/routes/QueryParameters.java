@@ -10,7 +10,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The parsed query string of a request. */
 final class QueryParameters {
@@ -49,13 +48,13 @@ final class QueryParameters {
         return query;
     }
 
-private static String decoded(String text) throws BadRequest {
-try {
-return URLDecoder.decode(text, StandardCharsets.UTF_8);
-} catch (IllegalArgumentException e) {
-throw new BadRequest(quote(text) + " is not URL-encoded: write % as %25");
-}
-}
+    private static String decoded(String text) throws BadRequest {
+        try {
+            return URLDecoder.decode(text, StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) {
+            throw new BadRequest(quote(text) + " is not URL-encoded: write % as %25");
+        }
+    }
 
     /** Quotes client input for an error message, abbreviating it if it is long. */
     static String quote(String text) {
@@ -63,11 +62,11 @@ throw new BadRequest(quote(text) + " is not URL-encoded: write % as %25");
     }
 
     /** Returns those of the names that have a value. */
-List<String> givenAmong(List<String> names) {
-return names.stream().filter(given::containsKey).toList();
-}
+    List<String> givenAmong(List<String> names) {
+        return names.stream().filter(given::containsKey).toList();
+    }
 
-Optional<String> value(String name) {
+    Optional<String> value(String name) {
         return Optional.ofNullable(given.get(name));
     }
 

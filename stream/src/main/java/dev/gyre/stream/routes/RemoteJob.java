@@ -40,7 +40,8 @@ public final class RemoteJob implements JobHandle {
     public CompletableFuture<Outcome<RouteReply>> request(JobRoute route) {
         var named = route.with(JobRoutes.JOB, name);
         var timeout = timeoutOf(route).plus(MARGIN);
-        return connection.request(named, timeout)
+        return connection
+                .request(named, timeout)
                 .thenCompose(outcome -> outcome instanceof Outcome.Ok<RouteReply>(var reply) && lacksRoutes(reply)
                         ? new EarlierNodes(connection).request(named, timeout)
                         : completedFuture(outcome));
@@ -58,13 +59,16 @@ public final class RemoteJob implements JobHandle {
 
     /** Returns whether a node itself has answered that it has no such path. */
     private static boolean lacksRoutes(RouteReply reply) {
-        return reply.status() == RouteReply.NOT_FOUND && Replies.error(Replies.parse(reply.body())).isPresent();
+        return reply.status() == RouteReply.NOT_FOUND
+                && Replies.error(Replies.parse(reply.body())).isPresent();
     }
 
     /** Sends a message about the members of a cluster, which concerns all of its jobs, and returns the reply. */
     public CompletableFuture<Outcome<JsonNode>> askCluster(ObjectNode message, Duration timeout) {
-        return connection.send(message, timeout).thenApply(outcome -> outcome.flatMap(
-                reply -> Replies.error(reply).map(Outcome::<JsonNode>of).orElse(outcome)));
+        return connection
+                .send(message, timeout)
+                .thenApply(outcome -> outcome.flatMap(
+                        reply -> Replies.error(reply).map(Outcome::<JsonNode>of).orElse(outcome)));
     }
 
     private <T> CompletableFuture<Outcome<T>> request(JobRoute route, Function<RouteReply, Outcome<T>> reader) {
@@ -144,6 +148,7 @@ public final class RemoteJob implements JobHandle {
 
     @Override
     public <T> CompletableFuture<Outcome<QueryResult<T>>> query(Query<T> query) {
-        return request(JobRoute.of((QueryMessage.JobQuery) query.toRequest()), Replies::query).thenApply(query::resultOf);
+        return request(JobRoute.of((QueryMessage.JobQuery) query.toRequest()), Replies::query)
+                .thenApply(query::resultOf);
     }
 }

@@ -3,7 +3,6 @@ package dev.gyre.stream.routes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
@@ -42,7 +41,9 @@ public final class Replies {
 
     /** Returns the body of a successful response. */
     public static Outcome<String> text(RouteReply reply) {
-        return reply.status() == RouteReply.OK ? new Outcome.Ok<>(reply.body()) : Outcome.of(error(reply).orElse(foreign(reply)));
+        return reply.status() == RouteReply.OK
+                ? new Outcome.Ok<>(reply.body())
+                : Outcome.of(error(reply).orElse(foreign(reply)));
     }
 
     private static <T> Outcome<T> decode(RouteReply reply, Function<String, T> decoder) {
@@ -58,7 +59,8 @@ public final class Replies {
     }
 
     private static RpcError foreign(RouteReply reply) {
-        return new RpcError(ErrorCode.NOT_SUPPORTED, "the response is not that of a Gyre job (HTTP " + reply.status() + ")");
+        return new RpcError(
+                ErrorCode.NOT_SUPPORTED, "the response is not that of a Gyre job (HTTP " + reply.status() + ")");
     }
 
     /** Returns the error in a response, which is a problem of the routes or an error of the node that serves them. */
@@ -67,17 +69,22 @@ public final class Replies {
             return Optional.empty();
         }
         var json = parse(reply.body());
-        return error(json).or(() -> Optional.of(json)
-                .filter(any -> json.path("type").asText().equals("problem"))
-                .map(problem -> new RpcError(
-                        problem.has("code") ? new ErrorCode(problem.path("code").asInt()) : codeOf(reply.status()),
-                        problem.path("reason").asText())));
+        return error(json)
+                .or(() -> Optional.of(json)
+                        .filter(any -> json.path("type").asText().equals("problem"))
+                        .map(problem -> new RpcError(
+                                problem.has("code")
+                                        ? new ErrorCode(problem.path("code").asInt())
+                                        : codeOf(reply.status()),
+                                problem.path("reason").asText())));
     }
 
     /** Returns the error that the body of a node's reply is, if it is one. */
     public static Optional<RpcError> error(JsonNode body) {
         return body.path("type").asText().equals("error")
-                ? Optional.of(new RpcError(new ErrorCode(body.path("code").asInt()), body.path("text").asText()))
+                ? Optional.of(new RpcError(
+                        new ErrorCode(body.path("code").asInt()),
+                        body.path("text").asText()))
                 : Optional.empty();
     }
 
@@ -96,9 +103,10 @@ public final class Replies {
     static Outcome<RouteReply> unwrap(JsonNode body) {
         var error = error(body);
         if (error.isPresent()) {
-            return new Outcome.Ok<>(error.get().code().equals(ErrorCode.NOT_SUPPORTED)
-                    ? RouteReply.json(RouteReply.NOT_FOUND, body)
-                    : RouteReply.problem(error.get()));
+            return new Outcome.Ok<>(
+                    error.get().code().equals(ErrorCode.NOT_SUPPORTED)
+                            ? RouteReply.json(RouteReply.NOT_FOUND, body)
+                            : RouteReply.problem(error.get()));
         }
         return Outcome.attempt(() -> (RouteReply) ROUTES.decode(bytes(body)));
     }

@@ -57,7 +57,9 @@ public record RouteReply(int status, String contentType, String body, SortedMap<
             case Answer.Refused refused -> json(CONFLICT, json);
             case Answer.Failed failed -> json(FAILED, json);
             case Answer.Elsewhere unknown ->
-                problem(TIMED_OUT, "there is no outcome yet; the request may still be carried out: check the job's status");
+                problem(
+                        TIMED_OUT,
+                        "there is no outcome yet; the request may still be carried out: check the job's status");
         };
     }
 
@@ -72,7 +74,9 @@ public record RouteReply(int status, String contentType, String body, SortedMap<
 
     /** Returns an error of a request that did not reach the job, or that the job did not answer. */
     public static RouteReply problem(int status, String reason) {
-        return json(status, JsonNodeFactory.instance.objectNode().put("type", "problem").put("reason", reason));
+        return json(
+                status,
+                JsonNodeFactory.instance.objectNode().put("type", "problem").put("reason", reason));
     }
 
     /** Returns an error with its code, so that a client can tell it from others that have the same status. */
@@ -92,7 +96,9 @@ public record RouteReply(int status, String contentType, String body, SortedMap<
         if (code.equals(ErrorCode.TIMEOUT)) {
             return TIMED_OUT;
         }
-        return code.equals(ErrorCode.PRECONDITION_FAILED) ? PRECONDITION_FAILED : error.isDefinite() ? BAD_REQUEST : FAILED;
+        return code.equals(ErrorCode.PRECONDITION_FAILED)
+                ? PRECONDITION_FAILED
+                : error.isDefinite() ? BAD_REQUEST : FAILED;
     }
 
     public RouteReply withHeader(String name, String value) {

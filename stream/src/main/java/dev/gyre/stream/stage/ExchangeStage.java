@@ -46,10 +46,10 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     private final SilenceClock silence;
     private final BufferDebloater debloater = new BufferDebloater();
 
-final KeySampler keySampler = new KeySampler();
+    final KeySampler keySampler = new KeySampler();
 
-/** The input whose records have no keys to sample, or -1. */
-private final int broadcastInput;
+    /** The input whose records have no keys to sample, or -1. */
+    private final int broadcastInput;
     /** The most records to process at a time, given how many the chain emits for each. */
     private int maxRecords = Batch.CAPACITY;
 
@@ -64,7 +64,7 @@ private final int broadcastInput;
     private boolean isLeaving;
     private long handOverNanos;
     private long recordsIn;
-private long lastBarrier;
+    private long lastBarrier;
 
     /**
      * Creates the stage.
@@ -92,7 +92,7 @@ private long lastBarrier;
             }
         }
         this.broadcastInput = Broadcasts.modeOf(plan.root()).isPresent() ? Broadcasts.UPDATES : -1;
-if (Broadcasts.modeOf(plan.root()).equals(Optional.of(BroadcastMode.ON_ARRIVAL))) {
+        if (Broadcasts.modeOf(plan.root()).equals(Optional.of(BroadcastMode.ON_ARRIVAL))) {
             intake.assumeWatermark(Broadcasts.UPDATES, Long.MAX_VALUE);
         } else if (chain.broadcastGate().isPresent()) {
             intake.assumeWatermark(Broadcasts.RECORDS, BroadcastMode.OPENING);
@@ -127,11 +127,11 @@ if (Broadcasts.modeOf(plan.root()).equals(Optional.of(BroadcastMode.ON_ARRIVAL))
     }
 
     /** Returns the records that this stage has received, or 0 once the barrier of a snapshot has passed it. */
-long recordsBeforeBarrier(long snapshot) {
-return lastBarrier < snapshot ? recordsIn : 0;
-}
+    long recordsBeforeBarrier(long snapshot) {
+        return lastBarrier < snapshot ? recordsIn : 0;
+    }
 
-/** Prepares the stage of a joining worker. The worker sends the marker itself, before any other item. */
+    /** Prepares the stage of a joining worker. The worker sends the marker itself, before any other item. */
     public void join(Rescale rescale) {
         version = rescale.version();
         intake.join(rescale);
@@ -216,9 +216,9 @@ return lastBarrier < snapshot ? recordsIn : 0;
         int count = Math.min(left, Math.min(maxRecords, limit));
         if (!keyedNames.isEmpty()) {
             CollisionWarning.setOperators(keyedNames);
-if (plan.kind() != IntakeKind.LOCAL && intake.edge() != broadcastInput) {
-keySampler.offer(records, offset, offset + count);
-}
+            if (plan.kind() != IntakeKind.LOCAL && intake.edge() != broadcastInput) {
+                keySampler.offer(records, offset, offset + count);
+            }
         }
         recordsIn += count;
         NonInlinedCall.run(() -> feeders[intake.edge()].feed(records, offset, offset + count));
@@ -249,9 +249,9 @@ keySampler.offer(records, offset, offset + count);
                 head.idle();
             }
             case Item.Barrier barrier -> {
-lastBarrier = barrier.snapshot();
-passBarrier(barrier);
-}
+                lastBarrier = barrier.snapshot();
+                passBarrier(barrier);
+            }
             case Item.Marker marker -> {
                 if (marker.rescale().version() > version) {
                     passMarker(marker, clock);

@@ -58,7 +58,8 @@ final class KeySampler {
     private static Sample sample(Records records, int index) {
         return switch (records) {
             case Batch batch ->
-                new Sample(batch.hashes[index], batch.hasLongKeys() ? (Object) batch.longKeys[index] : batch.keys[index]);
+                new Sample(
+                        batch.hashes[index], batch.hasLongKeys() ? (Object) batch.longKeys[index] : batch.keys[index]);
             case Numbers numbers -> {
                 long key = numbers.cells[index * Numbers.WIDTH];
                 yield new Sample(KeyHash.of(key), key);
@@ -86,7 +87,8 @@ final class KeySampler {
 
     private List<FrequentKey> count(String operator, String node) {
         var byHash = new TreeMap<Integer, List<Sample>>();
-        samples.forEach(sample -> byHash.computeIfAbsent(sample.hash, absent -> new ArrayList<>()).add(sample));
+        samples.forEach(sample ->
+                byHash.computeIfAbsent(sample.hash, absent -> new ArrayList<>()).add(sample));
         double perSecond = (double) records * NANOS_PER_SECOND / (double) Math.max(1, periodNanos);
         return byHash.values().stream()
                 .filter(same -> same.size() >= MIN_SHARE * samples.size())
@@ -94,7 +96,8 @@ final class KeySampler {
                 .limit(MAX_KEYS)
                 .map(same -> {
                     double share = (double) same.size() / samples.size();
-                    return new FrequentKey(operator, node, DisplayText.of(same.getFirst().key), share, share * perSecond);
+                    return new FrequentKey(
+                            operator, node, DisplayText.of(same.getFirst().key), share, share * perSecond);
                 })
                 .toList();
     }

@@ -136,17 +136,17 @@ public final class StageProbe {
     }
 
     /**
- * Returns the keys that have a large share of a stage's records. This calls their {@code toString}.
- *
- * @param elapsedNanos the time since the previous call
- */
-public List<FrequentKey> frequentKeys(String node, long elapsedNanos) {
-return stages.exchanges().stream()
-.flatMap(stage -> stage.keySampler.frequentKeys(stage.keyedNames, node, elapsedNanos).stream())
-.toList();
-}
+     * Returns the keys that have a large share of a stage's records. This calls their {@code toString}.
+     *
+     * @param elapsedNanos the time since the previous call
+     */
+    public List<FrequentKey> frequentKeys(String node, long elapsedNanos) {
+        return stages.exchanges().stream()
+                .flatMap(stage -> stage.keySampler.frequentKeys(stage.keyedNames, node, elapsedNanos).stream())
+                .toList();
+    }
 
-/** Returns the open partitions, with the lag of the last {@linkplain PartitionReaders#sample sample}. */
+    /** Returns the open partitions, with the lag of the last {@linkplain PartitionReaders#sample sample}. */
     public List<PartitionMetrics> partitions() {
         var all = new ArrayList<PartitionMetrics>();
         for (var source : stages.sources()) {

@@ -150,11 +150,13 @@ public final class Stages {
     }
 
     /** Returns a number that changes for as long as the stages work off records that are ahead of a snapshot's barrier. */
-public long progressTowards(long snapshot) {
-return exchanges.stream().mapToLong(stage -> stage.recordsBeforeBarrier(snapshot)).sum();
-}
+    public long progressTowards(long snapshot) {
+        return exchanges.stream()
+                .mapToLong(stage -> stage.recordsBeforeBarrier(snapshot))
+                .sum();
+    }
 
-/** Returns whether every stage has reached the end of its input. */
+    /** Returns whether every stage has reached the end of its input. */
     public boolean haveEnded() {
         return holdsForAll(stage -> stage.isEnded);
     }

@@ -91,10 +91,10 @@ final class BucketCluster {
     }
 
     long snapshot() {
-return Objects.requireNonNull(status().snapshot());
-}
+        return Objects.requireNonNull(status().snapshot());
+    }
 
-String notices() {
+    String notices() {
         return String.join("\n", Objects.requireNonNull(status().notices()));
     }
 

@@ -1,6 +1,5 @@
 package dev.gyre.stream.checkpoint;
 
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
@@ -13,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -70,41 +70,46 @@ class BucketJobTest {
     }
 
     @Test
-void idleJobSendsLittleMoreThanItsSnapshotsNeed() {
-var requests = new TreeMap<String, Long>();
-var first = new long[1];
-var last = run(world.jobIn("a"), 70, cluster -> {
-for (int second = 1; second < 9; second++) {
-cluster.at(second, () -> world.feed(3)); // so that parts refer to many older objects
-}
-cluster.at(10, () -> {
-first[0] = cluster.snapshot();
-world.buckets.refuse(request -> requests.merge(request.split(" ", -1)[0], 1L, Long::sum) == 0);
-});
-});
+    void idleJobSendsLittleMoreThanItsSnapshotsNeed() {
+        var requests = new TreeMap<String, Long>();
+        var first = new long[1];
+        var last = run(world.jobIn("a"), 70, cluster -> {
+            for (int second = 1; second < 9; second++) {
+                cluster.at(second, () -> world.feed(3)); // so that parts refer to many older objects
+            }
+            cluster.at(10, () -> {
+                first[0] = cluster.snapshot();
+                world.buckets.refuse(request -> requests.merge(request.split(" ", -1)[0], 1L, Long::sum) == 0);
+            });
+        });
 
-// The status is up to half a second old, and the simulation goes on for five seconds after the last.
-double snapshots = (last.snapshot() - first[0]) * 65.5 / 60;
-assertThat(snapshots).isGreaterThan(250);
-assertThat((double) requests.getOrDefault("put", 0L)).as("three parts and the pointer").isBetween(3.5 * snapshots, 4.1 * snapshots);
-assertThat((double) requests.getOrDefault("delete", 0L)).isBetween(2.5 * snapshots, 3.1 * snapshots);
-assertThat(requests.get("get")).as("the lookups of one minute").isBetween(3L, 27L);
-assertThat((double) requests.getOrDefault("list", 0L)).isLessThan(snapshots / 20);
-}
+        // The status is up to half a second old, and the simulation goes on for five seconds after the last.
+        double snapshots = (last.snapshot() - first[0]) * 65.5 / 60;
+        assertThat(snapshots).isGreaterThan(250);
+        assertThat((double) requests.getOrDefault("put", 0L))
+                .as("three parts and the pointer")
+                .isBetween(3.5 * snapshots, 4.1 * snapshots);
+        assertThat((double) requests.getOrDefault("delete", 0L)).isBetween(2.5 * snapshots, 3.1 * snapshots);
+        assertThat(requests.get("get")).as("the lookups of one minute").isBetween(3L, 27L);
+        assertThat((double) requests.getOrDefault("list", 0L)).isLessThan(snapshots / 20);
+    }
 
-@Test
-void objectThatTheBucketHasLostIsReplacedWithinAMinute() {
-world.feed(100);
-run(world.jobIn("a"), 66, cluster -> cluster.at(4, () -> {
-var bucket = world.buckets.location("a").ofJob("count").open();
-world.parts("a").forEach(bucket::delete);
-}));
+    @Test
+    void objectThatTheBucketHasLostIsReplacedWithinAMinute() {
+        world.feed(100);
+        run(
+                world.jobIn("a"),
+                66,
+                cluster -> cluster.at(4, () -> {
+                    var bucket = world.buckets.location("a").ofJob("count").open();
+                    world.parts("a").forEach(bucket::delete);
+                }));
 
-runWithInput(50);
-world.assertExact();
-}
+        runWithInput(50);
+        world.assertExact();
+    }
 
-@Test
+    @Test
     void jobMovesOnlyToALocationThatWorks() {
         run(world.jobIn("a"), 24, cluster -> {
             cluster.at(4, () -> {

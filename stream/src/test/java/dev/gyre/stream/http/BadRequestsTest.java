@@ -80,8 +80,8 @@ class BadRequestsTest {
     void unknownPathIsAnsweredWithThoseThatThereAre(String path) throws Exception {
         assertThat(ServedJob.problem(job.get(path), 404))
                 .startsWith("no endpoint at \"" + path + "\"; the endpoints are GET /status, ")
-.contains("POST /rescale (workers, onto, nodes), POST /suspend, ", "GET /query (operator, key, ");
-}
+                .contains("POST /rescale (workers, onto, nodes), POST /suspend, ", "GET /query (operator, key, ");
+    }
 
     @ParameterizedTest
     @CsvSource({

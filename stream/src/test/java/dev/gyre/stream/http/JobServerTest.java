@@ -2,7 +2,6 @@ package dev.gyre.stream.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.JobPhase;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -130,7 +129,8 @@ class JobServerTest {
             @SuppressWarnings("unchecked")
             var first = (HttpResponse<String>) CompletableFuture.anyOf(asked.toArray(CompletableFuture[]::new))
                     .get();
-            assertThat(ServedJob.problem(first, 503)).contains(RequestHandler.MAX_WAITING + " requests are already waiting");
+            assertThat(ServedJob.problem(first, 503))
+                    .contains(RequestHandler.MAX_WAITING + " requests are already waiting");
             assertThat(first.headers().firstValue("Retry-After")).contains("1");
             assertThat(job.status().workers()).hasSize(2);
             job.release();
@@ -139,6 +139,4 @@ class JobServerTest {
             assertThat(codes.stream().filter(code -> code == 200)).hasSize(RequestHandler.MAX_WAITING);
         }
     }
-
-    
 }

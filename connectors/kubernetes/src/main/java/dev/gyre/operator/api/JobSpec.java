@@ -23,6 +23,7 @@ public record JobSpec(
         @Nullable String startFrom,
         @Nullable RolloutPolicy rollout,
         @Nullable Savepoint savepoint,
+        @Nullable SavepointSchedule periodicSavepoints,
         @Nullable Autoscaling autoscaler,
         @Nullable JsonNode podTemplate) {
     /** The schema's limit on the replicas. The certificate of a job's nodes names this many. */
@@ -61,6 +62,19 @@ public record JobSpec(
     /** A request for a savepoint, which its name identifies. */
     @JsonIgnoreProperties(ignoreUnknown = true)
     public record Savepoint(String name, String location) {}
+
+    /**
+     * The schedule of periodic savepoints.
+     *
+     * @param keep the most savepoints that are kept
+     * @param maxAgeSeconds the age at which one is deleted, unless it is the latest
+     */
+    @JsonIgnoreProperties(ignoreUnknown = true)
+    public record SavepointSchedule(
+            String location,
+            long intervalSeconds,
+            int keep,
+            @Nullable Long maxAgeSeconds) {}
 
     /** The settings of the autoscaler. */
     @JsonIgnoreProperties(ignoreUnknown = true)

@@ -10,8 +10,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The observed state of a job. The operator reads back only {@code settledGeneration}, {@code savepoint}, {@code
- * rollout} and the last {@code snapshot} for its decisions, and derives the rest anew each time.
+ * The observed state of a job. The operator reads back only {@code settledGeneration}, the savepoints,
+ * {@code rollout} and the last {@code snapshot} for its decisions, and derives the rest anew each time.
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -29,11 +29,12 @@ public record JobStatus(
         @JsonSetter(nulls = Nulls.AS_EMPTY) List<String> notices,
         @Nullable String autoscaler,
         @Nullable Savepoint savepoint,
+        @Nullable SavepointHistory periodicSavepoints,
         @Nullable Rollout rollout,
         @JsonSetter(nulls = Nulls.AS_EMPTY) List<Condition> conditions) {
     /** The status of a job that the operator has not seen yet. */
     public static final JobStatus NONE =
-            new JobStatus(0, 0, "Unknown", "", 0, 0, 0, 0, null, null, List.of(), null, null, null, List.of());
+            new JobStatus(0, 0, "Unknown", "", 0, 0, 0, 0, null, null, List.of(), null, null, null, null, List.of());
 
     /** Returns the condition of a type. */
     public Optional<Condition> condition(String type) {
@@ -71,6 +72,41 @@ public record JobStatus(
                 conditions);
     }
 
+    /** Returns the record of periodic savepoints, which is empty if the job has had none. */
+    public SavepointHistory savepointHistory() {
+        return periodicSavepoints == null ? SavepointHistory.NONE : periodicSavepoints;
+    }
+
+    /** Returns a copy with another record of periodic savepoints. */
+    public JobStatus with(SavepointHistory history) {
+        return with(phase, history);
+    }
+
+    /** Returns a copy with another phase. */
+    public JobStatus withPhase(String other) {
+        return with(other, periodicSavepoints);
+    }
+
+    private JobStatus with(String otherPhase, @Nullable SavepointHistory history) {
+        return new JobStatus(
+                observedGeneration,
+                settledGeneration,
+                otherPhase,
+                selector,
+                replicas,
+                readyReplicas,
+                updatedReplicas,
+                workers,
+                snapshot,
+                attempt,
+                notices,
+                autoscaler,
+                savepoint,
+                history,
+                rollout,
+                conditions);
+    }
+
     /** Returns whether the job has ever run, and so may have state. */
     public boolean hasRun() {
         return snapshot != null || (attempt != null && attempt > 0);
@@ -92,6 +128,7 @@ public record JobStatus(
                 notices,
                 autoscaler,
                 outcome,
+                periodicSavepoints,
                 record,
                 others);
     }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.operator.plan.JobState;
+import dev.gyre.operator.plan.PeriodicSavepoints;
 import dev.gyre.operator.security.Access;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.metrics.JobMetrics;
@@ -18,6 +19,7 @@ import dev.gyre.stream.routes.RemoteJob;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +29,10 @@ import java.util.SequencedMap;
 import java.util.concurrent.CompletableFuture;
 
 /** Observes and controls a job through the {@link RemoteJob} of one of its nodes, during one reconciliation. */
-public final class JobClient {
+public final class JobClient implements PeriodicSavepoints.Store {
+    /** The timeout of a request that a node answers from memory. Afterwards another node is more likely to answer. */
+    private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
+
     /** Bounds the time that a job whose nodes hang can occupy one of the operator's threads. */
     private static final int MAX_CONTACTS = 7;
 
@@ -52,15 +57,18 @@ public final class JobClient {
         if (!source.equals(contact)) {
             status = statusWithQuorum(source);
         }
-        var checking = JobStates.checkingNode(status).filter(nodes::containsKey).map(this::noticesOf).orElse(List.of());
-        var members = await("list_nodes", source, at(source).askCluster(message("list_nodes"), NodeHandle.READ_TIMEOUT));
+        var checking = JobStates.checkingNode(status)
+                .filter(nodes::containsKey)
+                .map(this::noticesOf)
+                .orElse(List.of());
+        var members = await("list_nodes", source, at(source).askCluster(message("list_nodes"), QUERY_TIMEOUT));
         state = JobStates.of(status, members, checking);
     }
 
     /** Reads the notices of one node. Only the node that checks its program knows what holds it up. */
     private List<String> noticesOf(String node) {
         try {
-            return await("status", node, at(node).status()).notices();
+            return await("status", node, quicklyAt(node).status()).notices();
         } catch (IOException e) {
             return List.of(String.valueOf(e.getMessage()));
         }
@@ -98,7 +106,7 @@ public final class JobClient {
     }
 
     private StatusRecord statusWithQuorum(String node) throws IOException {
-        var status = await("status", node, at(node).status());
+        var status = await("status", node, quicklyAt(node).status());
         if (!status.hasQuorum()) {
             throw new IOException("node " + node + " has no leader, or has not caught up");
         }
@@ -112,7 +120,7 @@ public final class JobClient {
 
     /** Reads the job's metrics. */
     public JobMetrics metrics() throws IOException {
-        return await("metrics", contact, at(contact).fetchMetrics());
+        return await("metrics", contact, quicklyAt(contact).fetchMetrics());
     }
 
     /** Makes a node a member. */
@@ -124,7 +132,10 @@ public final class JobClient {
 
     /** Ends the membership of a node. */
     public void removeNode(String node) throws IOException {
-        await("remove_node", contact, at(contact).askCluster(message("remove_node").put("node", node), NodeHandle.TIMEOUT));
+        await(
+                "remove_node",
+                contact,
+                at(contact).askCluster(message("remove_node").put("node", node), NodeHandle.TIMEOUT));
     }
 
     /** Sets the number of workers, and waits for the rescale. */
@@ -158,18 +169,27 @@ public final class JobClient {
      * @return the reason if the job could not write it
      * @throws IOException if the outcome is unknown, or the job is still writing another savepoint
      */
+    @Override
     public Optional<String> savepoint(String location) throws IOException {
         var failure = change(JobRoute.post("/savepoint").with("folder", location));
         // The other savepoint is usually the same one, which the operator requested before it was restarted.
-        if (failure.filter(reason -> reason.startsWith("a savepoint is being written")).isPresent()) {
+        if (failure.filter(reason -> reason.startsWith("a savepoint is being written"))
+                .isPresent()) {
             throw new IOException("the savepoint will be requested again: " + failure.get());
         }
         return failure;
     }
 
-    /** Deletes a savepoint, if it still exists. */
-    public void deleteSavepoint(String location) throws IOException {
-        require(JobRoute.post("/delete-savepoint").with("folder", location), "the savepoint was not deleted");
+    /** Deletes a savepoint, if it still exists. Returns the reason if the job refuses that. */
+    @Override
+    public Optional<String> deleteSavepoint(String location) throws IOException {
+        var route = JobRoute.post("/delete-savepoint").with("folder", location);
+        return switch (await("delete-savepoint", contact, at(contact).change(route))) {
+            case Answer.Done done -> Optional.empty();
+            case Answer.Refused refused -> Optional.of(refused.reason());
+            case Answer.Failed failed -> throw new IOException(failed.reason());
+            default -> throw new IOException("it is unknown whether " + location + " has been deleted");
+        };
     }
 
     private void require(JobRoute route, String failure) throws IOException {
@@ -191,6 +211,11 @@ public final class JobClient {
 
     private RemoteJob at(String node) {
         return new RemoteJob(requireNonNull(nodes.get(node)).connection(), Optional.empty());
+    }
+
+    private RemoteJob quicklyAt(String node) {
+        var connection = requireNonNull(nodes.get(node)).connection();
+        return new RemoteJob((message, timeout) -> connection.send(message, QUERY_TIMEOUT), Optional.empty());
     }
 
     private static ObjectNode message(String type) {

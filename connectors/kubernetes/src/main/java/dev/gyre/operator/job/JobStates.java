@@ -50,7 +50,9 @@ final class JobStates {
                 status.generation(),
                 status.version(),
                 Optional.of(String.join("; ", status.notices())).filter(notices -> status.isSnapshotOverdue()),
-                Stream.concat(status.notices().stream(), otherNotices.stream()).distinct().toList());
+                Stream.concat(status.notices().stream(), otherNotices.stream())
+                        .distinct()
+                        .toList());
     }
 
     /** Returns a node whose program is being checked, if there is one. */

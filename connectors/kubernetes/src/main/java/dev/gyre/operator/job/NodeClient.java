@@ -1,26 +1,24 @@
 package dev.gyre.operator.job;
 
-import java.util.concurrent.CompletableFuture;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gyre.core.ErrorCode;
-import dev.gyre.core.RpcError;
-import dev.gyre.core.Outcome;
-import dev.gyre.stream.routes.Connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
 import dev.gyre.operator.security.Access;
+import dev.gyre.stream.routes.Connection;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
@@ -54,18 +52,20 @@ final class NodeClient {
     }
 
     /** Returns the connection to a node. It blocks, and so returns only completed futures. */
-Connection to(String node, InetSocketAddress address) {
-return (message, timeout) -> {
-try {
-return CompletableFuture.completedFuture(new Outcome.Ok<>(call(node, address, message, timeout)));
-} catch (IOException e) {
-return CompletableFuture.completedFuture(Outcome.of(new RpcError(ErrorCode.CRASH, String.valueOf(e.getMessage()))));
-}
-};
-}
+    Connection to(String node, InetSocketAddress address) {
+        return (message, timeout) -> {
+            try {
+                return CompletableFuture.completedFuture(new Outcome.Ok<>(call(node, address, message, timeout)));
+            } catch (IOException e) {
+                return CompletableFuture.completedFuture(
+                        Outcome.of(new RpcError(ErrorCode.CRASH, String.valueOf(e.getMessage()))));
+            }
+        };
+    }
 
-private JsonNode call(String node, InetSocketAddress address, ObjectNode message, Duration timeout) throws IOException {
-try (var plain = new Socket()) {
+    private JsonNode call(String node, InetSocketAddress address, ObjectNode message, Duration timeout)
+            throws IOException {
+        try (var plain = new Socket()) {
             plain.connect(address, CONNECT_TIMEOUT_MILLIS);
             plain.setSoTimeout(CONNECT_TIMEOUT_MILLIS);
             plain.setTcpNoDelay(true);
@@ -75,21 +75,23 @@ try (var plain = new Socket()) {
                 socket.setSSLParameters(parameters);
                 socket.startHandshake();
                 socket.setSoTimeout(Math.toIntExact(timeout.toMillis()));
-                var login = JSON.createObjectNode().put("type", "authenticate").put("token", token).put("msg_id", 1);
-var lines = login + "\n" + message.deepCopy().put("msg_id", REQUEST_ID) + "\n";
+                var login = JSON.createObjectNode()
+                        .put("type", "authenticate")
+                        .put("token", token)
+                        .put("msg_id", 1);
+                var lines = login + "\n" + message.deepCopy().put("msg_id", REQUEST_ID) + "\n";
                 socket.getOutputStream().write(lines.getBytes(UTF_8));
                 return awaitReply(socket);
             }
         }
     }
 
-
-
     private static JsonNode awaitReply(Socket socket) throws IOException {
         try (var replies = JSON.createParser(socket.getInputStream())) {
             while (replies.nextToken() != null) {
                 var body = JSON.<JsonNode>readTree(replies).path("body");
-                if (body.path("type").asText().equals("error") || body.path("in_reply_to").asInt() == REQUEST_ID) {
+                if (body.path("type").asText().equals("error")
+                        || body.path("in_reply_to").asInt() == REQUEST_ID) {
                     return body;
                 }
             }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param done whether the job has run. From then on no node may found a cluster, because a majority of the founders
  *     that lost their volumes would otherwise start a second one
  */
-record Founding(int founders, boolean done) {
+public record Founding(int founders, boolean done) {
     static final String WORKERS = "GYRE_WORKERS";
     static final String JOIN = "GYRE_JOIN";
 
@@ -25,7 +25,7 @@ record Founding(int founders, boolean done) {
      * @param hasRun whether the job's status says so
      * @param hasHadPods whether pods or volumes exist
      */
-    static Founding next(Optional<Founding> stored, boolean hasRun, boolean hasHadPods, int replicas) {
+    public static Founding next(Optional<Founding> stored, boolean hasRun, boolean hasHadPods, int replicas) {
         boolean done = hasRun || stored.map(Founding::done).orElse(hasHadPods);
         return new Founding(
                 stored.filter(known -> done || hasHadPods)

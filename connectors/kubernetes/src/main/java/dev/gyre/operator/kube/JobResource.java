@@ -2,6 +2,7 @@ package dev.gyre.operator.kube;
 
 import dev.gyre.operator.api.GyreJob;
 import dev.gyre.operator.api.JobStatus;
+import dev.gyre.operator.api.SavepointHistory;
 import dev.gyre.operator.plan.Statuses;
 import io.fabric8.kubernetes.api.model.Condition;
 import io.fabric8.kubernetes.api.model.EventBuilder;
@@ -78,6 +79,16 @@ public final class JobResource {
                 report("Warning", "SavepointFailed", "Savepoint " + savepoint.name() + ": " + savepoint.message());
             }
         }
+    }
+
+    /** Writes the record of periodic savepoints, and an event for a new one. */
+    public void publish(SavepointHistory history) {
+        var before = status().savepointHistory().kept();
+        publish(status().with(history));
+        history.kept().stream()
+                .limit(1)
+                .filter(latest -> !before.contains(latest))
+                .forEach(latest -> report("Normal", "SavepointCompleted", "Wrote savepoint " + latest.location()));
     }
 
     private void reportChange(String type, Condition condition, Optional<Condition> previous) {

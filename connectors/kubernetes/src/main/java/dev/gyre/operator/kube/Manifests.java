@@ -10,6 +10,7 @@ import dev.gyre.operator.api.JobSpec;
 import dev.gyre.operator.api.PodSettings;
 import dev.gyre.operator.plan.PodState;
 import dev.gyre.operator.security.Tokens;
+import dev.gyre.stream.snapshot.SnapshotLocation;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Container;
@@ -112,7 +113,7 @@ public final class Manifests {
     /**
      * Returns the job's StatefulSet.
      *
-     * @throws IllegalArgumentException if the spec's pod template is malformed
+     * @throws IllegalArgumentException if the spec's pod template or one of its locations is malformed
      */
     StatefulSet statefulSet(int replicas) {
         var set = load("stateful-set.yaml", StatefulSet.class);
@@ -170,15 +171,25 @@ public final class Manifests {
                             null));
         }
         if (settings.startFrom() != null) {
-            container.getEnv().add(new EnvVar("GYRE_SAVEPOINT", settings.startFrom(), null));
+            container.getEnv().add(location("GYRE_SAVEPOINT", "startFrom", settings.startFrom()));
         }
         var snapshots = settings.snapshots();
         if (snapshots != null) {
-            container.getEnv().add(new EnvVar("GYRE_SNAPSHOTS", snapshots.location(), null));
+            container.getEnv().add(location("GYRE_SNAPSHOTS", "snapshots.location", snapshots.location()));
             if (snapshots.credentialsSecret() != null) {
                 var credentials = new EnvFromSourceBuilder().withNewSecretRef(snapshots.credentialsSecret(), false);
                 container.getEnvFrom().add(credentials.build());
             }
+        }
+    }
+
+    /** Returns the variable for a URL, after the check that a pod would make. The schema is less strict. */
+    private static EnvVar location(String variable, String field, String url) {
+        try {
+            var unused = SnapshotLocation.of(url);
+            return new EnvVar(variable, url, null);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("spec." + field + ": " + e.getMessage(), e);
         }
     }
 

@@ -88,6 +88,11 @@ public final class Workload {
         return access;
     }
 
+    /** Returns the label selector of the job's pods. */
+    public String selector() {
+        return manifests.selector();
+    }
+
     /** Returns the state of the pods. */
     public Observation.Pods observe(Instant now) {
         var revision =

@@ -114,12 +114,16 @@ public final class Planner {
         return Optional.of(afterRescale(job, new Step.Suspend()));
     }
 
-    /** Precedes the rollout, so that one change of the spec can request a savepoint and then an upgrade. */
+    /**
+     * Precedes the rollout, so that one change of the spec can request a savepoint and then an upgrade. It has to follow a
+     * rollout that gives the pods their first bucket.
+     */
     private Optional<Step> savepoint(JobState job) {
         var request = spec.savepoint();
         var last = seen.status().savepoint();
         if (request == null
                 || job.phase() == Phase.STARTING
+                || progress.awaitsBucket()
                 || (last != null && last.name().equals(request.name()))) {
             return Optional.empty();
         }

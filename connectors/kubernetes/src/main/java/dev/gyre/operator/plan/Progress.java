@@ -101,6 +101,15 @@ final class Progress {
         return stable != null && stable.snapshots() != null && settings.snapshots() == null;
     }
 
+    /** Returns whether some pods may lack the endpoint and the credentials of any bucket. */
+    boolean awaitsBucket() {
+        var stable = last.stable();
+        return stable != null
+                && stable.snapshots() == null
+                && seen.spec().snapshots() != null
+                && !seen.pods().all().stream().allMatch(PodState::upToDate);
+    }
+
     /** Returns whether there are earlier settings to which the pods may return. */
     boolean canRollBack() {
         return seen.spec().rolloutPolicy().rollBack() && last.stable() != null && isOnTrial();

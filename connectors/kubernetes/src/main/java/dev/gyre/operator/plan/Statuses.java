@@ -9,6 +9,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Derives the status of a job, with its conditions, from an observation and the step that was chosen for it. */
@@ -23,6 +24,7 @@ public final class Statuses {
     public static final String DEGRADED = "Degraded";
 
     private static final String FAILED = "StepFailed";
+    private static final String UNKNOWN = "Unknown";
 
     /** The most that an event may have. A condition allows more, but a longer text is not read. */
     private static final int MAX_MESSAGE_LENGTH = 1024;
@@ -45,7 +47,7 @@ public final class Statuses {
         var job = seen.job();
         var progress = new Progress(seen);
         var phase = job.map(state -> capitalize(state.phase().name()))
-                .orElse(step instanceof Step.Settled ? "Suspended" : "Unknown");
+                .orElse(step instanceof Step.Settled ? "Suspended" : UNKNOWN);
         boolean running = job.filter(state -> state.phase() == Phase.RUNNING).isPresent();
         var status = new JobStatus(
                 generation,
@@ -65,6 +67,7 @@ public final class Statuses {
                         .toList(),
                 seen.advice().map(Observation.Advice::reason).orElse(null),
                 last.savepoint(),
+                last.periodicSavepoints(),
                 progress.record(),
                 last.conditions());
         var rolledBack = progress.rejection()
@@ -86,13 +89,17 @@ public final class Statuses {
         if (step instanceof Step.Action && isRetrying(last)) {
             return status; // a failure is kept while its step is retried, so that the condition does not flap
         }
-        return trouble.isPresent()
+        var unsaved = Optional.ofNullable(last.savepointHistory().failure())
+                .filter(failure -> seen.spec().periodicSavepoints() != null)
+                .map(failure -> new Summary("PeriodicSavepointFailed", failure));
+        var problem = trouble.or(() -> unsaved);
+        return problem.isPresent()
                 ? with(
                         status,
                         DEGRADED,
                         true,
-                        trouble.get().reason(),
-                        trouble.get().message())
+                        problem.get().reason(),
+                        problem.get().message())
                 : healthy(status);
     }
 
@@ -112,7 +119,12 @@ public final class Statuses {
         return with(status, DEGRADED, false, "AsExpected", "");
     }
 
-    /** Returns the status after a step, or the observation before it, has failed. */
+    /** Returns the status of a job that could not be observed, so that its phase and its availability are unknown. */
+    public JobStatus unobserved(JobStatus status, String message) {
+        return with(failed(status, message).withPhase(UNKNOWN), AVAILABLE, UNKNOWN, FAILED, "");
+    }
+
+    /** Returns the status after a step has failed. */
     public JobStatus failed(JobStatus status, String message) {
         boolean explained = status.condition(READY)
                 .filter(ready -> ready.getStatus().equals("False") && ready.getObservedGeneration() == generation)
@@ -149,7 +161,10 @@ public final class Statuses {
     }
 
     private JobStatus with(JobStatus status, String type, boolean holds, String reason, String message) {
-        var value = holds ? "True" : "False";
+        return with(status, type, holds ? "True" : "False", reason, message);
+    }
+
+    private JobStatus with(JobStatus status, String type, String value, String reason, String message) {
         var previous = status.condition(type);
         var since = previous.filter(condition -> condition.getStatus().equals(value))
                 .map(Condition::getLastTransitionTime)

@@ -99,11 +99,14 @@ class JobClientTest {
         assertThat(client.metrics().parallelism()).isEqualTo(1);
 
         client.rescaleOnto(List.of("n0"));
-        assertThatIOException().isThrownBy(() -> client.rescale(2)).withMessageContaining("the job was not rescaled: cannot rescale to 2");
+        assertThatIOException()
+                .isThrownBy(() -> client.rescale(2))
+                .withMessageContaining("the job was not rescaled: cannot rescale to 2");
         assertThat(client.savepoint(folder.resolve("saved").toString())).isEmpty();
-        assertThat(client.savepoint(folder.resolve("saved").toString())).hasValueSatisfying(reason -> assertThat(reason).contains("exists already"));
-client.deleteSavepoint(folder.resolve("saved").toString());
-assertThat(folder.resolve("saved")).doesNotExist();
+        assertThat(client.savepoint(folder.resolve("saved").toString()))
+                .hasValueSatisfying(reason -> assertThat(reason).contains("exists already"));
+        assertThat(client.deleteSavepoint(folder.resolve("saved").toString())).isEmpty();
+        assertThat(folder.resolve("saved")).doesNotExist();
 
         long before = connect(access, "n0").state().snapshot().orElseThrow();
         client.snapshot();

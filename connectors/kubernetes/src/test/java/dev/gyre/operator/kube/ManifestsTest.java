@@ -41,10 +41,17 @@ class ManifestsTest {
                 .isEqualTo(revision);
         assertThat(revision("image: b, args: []")).isNotEqualTo(revision);
         assertThat(revision("image: a, args: [x]")).isNotEqualTo(revision);
-        assertThat(revision("image: a, args: [], snapshots: {location: 's3://b'}"))
+        assertThat(revision("image: a, args: [], snapshots: {location: 's3://bucket'}"))
                 .isNotEqualTo(revision);
         assertThat(revision("image: a, args: [], podTemplate: {spec: {nodeSelector: {disk: ssd}}}"))
                 .isNotEqualTo(revision);
+    }
+
+    @Test
+    void locationThatThePodsWouldRefuseStartsNoRollout() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> revision("image: a, args: [], snapshots: {location: 's3://bucket/a?endpont=x'}"))
+                .withMessageStartingWith("spec.snapshots.location: ");
     }
 
     @Test

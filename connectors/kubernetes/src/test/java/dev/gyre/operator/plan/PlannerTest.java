@@ -150,6 +150,15 @@ class PlannerTest {
     }
 
     @Test
+    void takesASavepointAfterTheRolloutThatGivesThePodsTheirFirstBucket() {
+        world.savepoint = SAVEPOINT;
+        world.snapshots = new JobSpec.Snapshots("s3://bucket/job", null);
+        world.image = "v2";
+
+        assertThat(world.run()).containsSubsequence(new ReplacePod("job-0"), new Step.TakeSavepoint(SAVEPOINT));
+    }
+
+    @Test
     void holdsTheRolloutWhileTheRequestedSavepointHasFailed() {
         world.savepointsFail = true;
         world.savepoint = SAVEPOINT;

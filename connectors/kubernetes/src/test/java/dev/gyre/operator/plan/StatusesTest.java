@@ -53,6 +53,14 @@ class StatusesTest {
     }
 
     @Test
+    void aJobThatCannotBeObservedIsNotSaidToBeAvailable() {
+        var status = later.unobserved(world.status, "the pod template is invalid");
+
+        assertThat(status.phase()).isEqualTo("Unknown");
+        assertThat(state(status, AVAILABLE)).isEqualTo("Unknown StepFailed");
+    }
+
+    @Test
     void aSpecThatCannotBeAppliedEndsReadinessWithAMessageThatFitsAnEvent() {
         var status = later.failed(world.status, "x".repeat(5_000));
         assertThat(state(status, READY)).isEqualTo("False StepFailed");

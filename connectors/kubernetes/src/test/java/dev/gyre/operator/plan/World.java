@@ -33,6 +33,7 @@ final class World {
     boolean suspend;
     boolean rollBack = true;
     JobSpec.@Nullable Savepoint savepoint;
+    JobSpec.@Nullable SavepointSchedule schedule;
     JobSpec.@Nullable Snapshots snapshots;
     long generation = 1;
     JobStatus status = JobStatus.NONE;
@@ -108,6 +109,7 @@ final class World {
                 null,
                 new JobSpec.RolloutPolicy(DEADLINE.toSeconds(), rollBack),
                 savepoint,
+                schedule,
                 null,
                 null);
         template = status.lastRollout().settingsFor(spec).image();

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -88,5 +89,12 @@ final class InstalledOperator {
     int probe() throws IOException {
         var url = URI.create("http://" + probes + "/health/live").toURL();
         return ((HttpURLConnection) url.openConnection(Proxy.NO_PROXY)).getResponseCode();
+    }
+
+    String metrics() throws IOException {
+        var url = URI.create("http://" + probes + "/metrics").toURL();
+        try (var body = url.openConnection(Proxy.NO_PROXY).getInputStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 }

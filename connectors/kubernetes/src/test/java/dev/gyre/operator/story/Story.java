@@ -41,6 +41,7 @@ public final class Story {
 
     private final Programs programs;
     private final Path folder;
+    private final Path chart;
     private final Bucket bucket;
     private final ControlPlane cluster;
     private final KubernetesClient client;
@@ -55,6 +56,7 @@ public final class Story {
     private Story(Programs programs, Path chart, Path folder) throws IOException {
         this.programs = programs;
         this.folder = folder;
+        this.chart = chart;
         bucket = new Bucket(programs, folder.resolve("s3"));
         cluster = new ControlPlane(programs, folder.resolve("control-plane"));
         client = cluster.client();
@@ -80,6 +82,7 @@ public final class Story {
     private void run() throws IOException {
         refuseInvalidJobs();
         checkRights();
+
         create();
         checkCredentials();
         refuseForeignObject();
@@ -90,8 +93,11 @@ public final class Story {
         smoothly("scale from 6 to 2", 0, () -> scale(2));
         smoothly("autoscale from 2 to 3 under overload", 0, this::autoscale);
         smoothly("savepoint", 0, this::savepoint);
+        patch("{periodicSavepoints: {location: '" + Bucket.URL + "/periodic', intervalSeconds: 5, keep: 2}}");
         smoothly("refused upgrade, rolled back", 0, this::refusedUpgrade);
         step("failing upgrade, rolled back", 2, this::failingUpgrade);
+        checkPeriodicSavepoints();
+        checkMonitoring();
         smoothly("rolling upgrade", 1, this::upgrade);
         step("killed pod", 0, this::killPod);
         step("deleted StatefulSet, orphaned objects", 0, this::deleteObjects);
@@ -216,6 +222,45 @@ public final class Story {
                 .savepoint());
         assertThat(savepoint.state()).as(savepoint.toString()).isEqualTo("Completed");
         assertThat(bucket.objects(requireNonNull(savepoint.location()))).isNotEmptyDirectory();
+    }
+
+    /** Waits until a savepoint has been displaced by later ones, and ends the schedule. */
+    private void checkPeriodicSavepoints() throws IOException {
+        await(
+                "three periodic savepoints",
+                () -> client.v1().events().inNamespace(NAMESPACE).list().getItems().stream()
+                                .filter(event -> event.getMessage().contains("/periodic/" + JOB + "-"))
+                                .count()
+                        >= 3);
+        patch("{periodicSavepoints: null}");
+        awaitReady(3);
+
+        var history = job().getStatus().savepointHistory();
+        assertThat(history.failure()).isNull();
+        assertThat(history.kept()).hasSize(2);
+        try (var stored = Files.list(bucket.objects(Bucket.URL + "/periodic"))) {
+            assertThat(stored)
+                    .containsExactlyInAnyOrderElementsOf(history.kept().stream()
+                            .map(kept -> bucket.objects(kept.location()))
+                            .toList());
+        }
+    }
+
+    /** Checks that the chart's objects for Prometheus can be rendered, and that the operator has the meters of their alerts. */
+    private void checkMonitoring() throws IOException {
+        var objects = cluster.helm(
+                "template", chart.toString(), "--set=monitoring.enabled=true", "--show-only=templates/monitoring.yaml");
+        assertThat(objects).contains("kind: PodMonitor", "alert: GyreJobUnavailable", "alert: GyreSnapshotOverdue");
+
+        var metrics = operator.metrics();
+        Pattern.compile("gyre_kube_\\w+")
+                .matcher(objects)
+                .results()
+                .forEach(meter -> assertThat(metrics).contains(meter.group() + "{"));
+        assertThat(metrics)
+                .contains(
+                        "gyre_kube_job_workers{job_namespace=\"" + NAMESPACE + "\",of=\"" + JOB + "\"} 3.0",
+                        "of=\"RollBack\"} 2");
     }
 
     private void refusedUpgrade() {
