@@ -101,6 +101,12 @@ public final class LocalJob implements JobHandle, AutoCloseable {
     /** How long to wait for the workers to start. */
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
+    /** The first or second is usually enough. A source whose partitions are all finished never reports a saved start. */
+    private static final int MAX_SNAPSHOTS_AT_START = 50;
+
+    /** The time for the workers to learn of a committed snapshot. */
+    private static final Duration SNAPSHOT_PAUSE = Duration.ofMillis(20);
+
     /**
      * Raft timing for a single voter within one process. Heartbeats are rare, because they only cost an idle job CPU
      * time.
@@ -459,6 +465,9 @@ public final class LocalJob implements JobHandle, AutoCloseable {
             if (started.lifecycle.restoresState()) {
                 started.throwIfFailed();
             }
+            if (settings.data.isPresent()) {
+                started.saveStartingPositions();
+            }
             return started;
         } catch (InterruptedException | RuntimeException e) {
             started.close();
@@ -486,6 +495,20 @@ public final class LocalJob implements JobHandle, AutoCloseable {
                     throw new JobException(
                             job.name(), new PermanentFailure(name, "cannot be read: " + e.getMessage(), e));
                 }
+            }
+        }
+    }
+
+    /** Takes snapshots until every source would start at the same place again. One may precede the opening of a partition. */
+    private void saveStartingPositions() throws InterruptedException {
+        for (int i = 0; i < MAX_SNAPSHOTS_AT_START; i++) {
+            boolean isSaved = job.plan().stages().stream()
+                    .noneMatch(stage ->
+                            stage.root().part() instanceof Vertex.Part.Reads(var source) && source.hasUnsavedStart());
+            if (isSaved
+                    || !(snapshot().join() instanceof Answer.Done)
+                    || lifecycle.stopped().await(SNAPSHOT_PAUSE)) {
+                return; // the status shows a job that has stopped, or whose snapshots fail
             }
         }
     }

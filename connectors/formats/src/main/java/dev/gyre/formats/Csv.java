@@ -8,6 +8,7 @@ import dev.gyre.stream.io.OutputFormat;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -107,17 +108,67 @@ public final class Csv<T> implements FileFormat<T>, OutputFormat<T> {
      */
     public Csv<T> optionalColumns(String... names) {
         for (var name : names) {
-            var column = type.columns().stream()
-                    .filter(each -> each.matches(name))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("optionalColumns: " + type.name()
-                            + " has no column " + name + ", but only " + RecordType.names(type.columns().stream())));
-            if (column.presence() == Presence.REQUIRED) {
+            if (column("optionalColumns", name).presence() == Presence.REQUIRED) {
                 throw new IllegalArgumentException("optionalColumns: the component " + name + " of " + type.name()
                         + " needs a value; declare it Optional or @Nullable");
             }
         }
         return with(copy -> copy.optionalColumns = List.of(names));
+    }
+
+    /**
+     * Returns a format that takes a component from the column at a position, for a header that has its heading more than once.
+     *
+     * @param position counts from 1. The heading there must match the component
+     * @throws IllegalArgumentException if {@code name} is not that of a column, or {@code position} is less than 1
+     * @since 0.3.0
+     */
+    public Csv<T> columnAt(String name, int position) {
+        if (position < 1) {
+            throw new IllegalArgumentException("columnAt: positions count from 1, but this one was " + position);
+        }
+        var positions = new TreeMap<>(options.positions);
+        positions.put(column("columnAt", name).name(), position - 1);
+        return with(copy -> copy.positions = positions);
+    }
+
+    private Column column(String option, String name) {
+        return type.columns().stream()
+                .filter(each -> each.matches(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException(option + ": " + type.name() + " has no column " + name
+                        + ", but only " + RecordType.names(type.columns().stream())));
+    }
+
+    /**
+     * Returns a format in which a quotation mark is an ordinary character, as in most files of tab-separated values. Every line
+     * is a row. A value that contains the delimiter or a line break then cannot be written, and fails with an
+     * {@link IllegalArgumentException}.
+     *
+     * @since 0.3.0
+     */
+    public Csv<T> withoutQuotes() {
+        return with(copy -> copy.hasQuotes = false);
+    }
+
+    /**
+     * Returns a format that reads a row with fewer cells than the header as if the others were empty. By default it is
+     * rejected, because it may have been cut off.
+     *
+     * @since 0.3.0
+     */
+    public Csv<T> allowShortRows() {
+        return with(copy -> copy.allowsShortRows = true);
+    }
+
+    /**
+     * Returns a format that ignores delimiters at the end of a row or of the header. By default they count as cells, because a
+     * delimiter within an unquoted value may have shifted the others.
+     *
+     * @since 0.3.0
+     */
+    public Csv<T> allowTrailingDelimiters() {
+        return with(copy -> copy.allowsTrailingDelimiters = true);
     }
 
     /**
@@ -157,9 +208,9 @@ public final class Csv<T> implements FileFormat<T>, OutputFormat<T> {
     /**
      * Returns a format that reads and writes each {@code LocalDate} with a pattern of {@link
      * java.time.format.DateTimeFormatter}, such as {@code "dd.MM.yyyy"}. Names of months are English. The annotation
-     * {@code @JsonFormat(pattern = …)} on a component takes precedence.
+     * {@code @JsonFormat(pattern = …)} on a component takes precedence. A year of two digits is one from 1969 to 2068.
      *
-     * @throws IllegalArgumentException if {@code pattern} is invalid
+     * @throws IllegalArgumentException if {@code pattern} is invalid, or almost certainly a mistake, such as {@code YYYY-MM-dd}
      */
     public Csv<T> datePattern(String pattern) {
         TimeSyntax.formatter(pattern);

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The syntax of the rows of one file: RFC 4180 with a given delimiter.
+ * The syntax of the rows of one file: RFC 4180 with a given delimiter, or plain cells without quotes.
  *
  * <p>Jackson splits a row into cells. Its parser pulls its input, and cannot pause in the middle of a row until the file
  * has grown. It is therefore given one complete row at a time, and {@link #scan} finds out where that row ends.
@@ -32,10 +32,12 @@ final class CsvDialect {
     }
 
     private final char delimiter;
+    private final boolean hasQuotes;
     private final boolean keepsSpaces;
     private final CsvSchema schema;
 
-    CsvDialect(char delimiter, boolean keepsSpaces) {
+    CsvDialect(char delimiter, boolean hasQuotes, boolean keepsSpaces) {
+        this.hasQuotes = hasQuotes;
         this.delimiter = delimiter;
         this.keepsSpaces = keepsSpaces;
         this.schema = CsvSchema.emptySchema().withColumnSeparator(delimiter);
@@ -51,6 +53,9 @@ final class CsvDialect {
      * @param startsInQuotes whether the line continues a quoted cell
      */
     LineEnd scan(String line, boolean startsInQuotes) {
+        if (!hasQuotes) {
+            return LineEnd.ENDS_ROW;
+        }
         boolean isInQuotes = startsInQuotes;
         for (int at = line.indexOf(QUOTE); at >= 0; at = line.indexOf(QUOTE, at + 1)) {
             if (!isInQuotes) {
@@ -92,6 +97,21 @@ final class CsvDialect {
      * @throws MalformedRecordException if {@code row} is not exactly one row
      */
     List<String> split(String row) {
+        return hasQuotes ? splitQuoted(row) : splitPlain(row);
+    }
+
+    private List<String> splitPlain(String row) {
+        var cells = new ArrayList<String>();
+        for (int from = 0, to; from <= row.length(); from = to + 1) {
+            int next = row.indexOf(delimiter, from);
+            to = next < 0 ? row.length() : next;
+            var cell = row.substring(from, to);
+            cells.add(keepsSpaces ? cell : cell.trim());
+        }
+        return cells;
+    }
+
+    private List<String> splitQuoted(String row) {
         var cells = new ArrayList<String>();
         try (var parser = (keepsSpaces ? VERBATIM : TRIMMING).createParser(row)) {
             parser.setSchema(schema);

@@ -31,12 +31,13 @@ final class CsvFileParser<T> implements FileFormat.Parser<T> {
     private @Nullable RowBinder<T> binder;
     private CsvDialect.LineEnd lastLineEnd = CsvDialect.LineEnd.ENDS_ROW;
     private int skippedLines;
+    private long rowsAfterHeader;
 
     CsvFileParser(RecordType<T> type, CsvOptions options) {
         this.type = type;
         this.options = options;
         this.headerFinder = new HeaderFinder(type, options);
-        this.dialect = new CsvDialect(options.delimiter.orElse(','), options.keepsSpaces);
+        this.dialect = new CsvDialect(options.delimiter.orElse(','), options.hasQuotes, options.keepsSpaces);
     }
 
     @Override
@@ -76,7 +77,7 @@ final class CsvFileParser<T> implements FileFormat.Parser<T> {
 
     private void startWithoutHeader(FileFormat.Text text, Output<T> out) {
         var declared = HeaderFinder.declaredDelimiter(text.content());
-        declared.ifPresent(delimiter -> dialect = new CsvDialect(delimiter, options.keepsSpaces));
+        declared.ifPresent(delimiter -> dialect = new CsvDialect(delimiter, options.hasQuotes, options.keepsSpaces));
         var rows = use(type.columns().stream().map(Column::name).toList(), text);
         if (declared.isEmpty()) {
             parseRow(rows, text, out);
@@ -88,7 +89,7 @@ final class CsvFileParser<T> implements FileFormat.Parser<T> {
         var found = headerFinder.add(text.content());
         if (found.isPresent()) {
             var header = found.get();
-            dialect = new CsvDialect(header.dialect().delimiter(), options.keepsSpaces);
+            dialect = new CsvDialect(header.dialect().delimiter(), options.hasQuotes, options.keepsSpaces);
             var rows = use(header.headings(), text);
             for (var line : preamble.subList(0, header.firstLine())) {
                 if (isRecord(rows, line.text())) {
@@ -159,8 +160,13 @@ final class CsvFileParser<T> implements FileFormat.Parser<T> {
      * be adopted, because a parser that resumes further down sees only the first header.
      */
     private boolean isHeaderAgain(RowBinder<T> rows, List<String> cells, FileFormat.Text text) {
-        if (cells.equals(rows.headings())) {
+        if (rows.isRepetition(cells)) {
             return true;
+        }
+        if (rowsAfterHeader++ < HeaderFinder.MAX_LINES && rows.isFullerHeader(cells)) {
+            throw corrupt(
+                    text.origin()
+                            + " names more columns than the line that was taken for the header, which is then a title; skip it with skipLines(…)");
         }
         if (rows.isReordering(cells)) {
             throw corrupt(

@@ -2,6 +2,7 @@ package dev.gyre.formats;
 
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The options of a {@link Csv}, whose methods document them. They are changed only in a copy that is not yet shared. */
@@ -12,6 +13,13 @@ final class CsvOptions {
     List<String> optionalColumns = List.of();
     List<String> missingValues = List.of();
     boolean keepsSpaces;
+    boolean hasQuotes = true;
+    boolean allowsShortRows;
+    boolean allowsTrailingDelimiters;
+
+    /** By the name of a component, the index of the cell that the user has chosen for it. */
+    Map<String, Integer> positions = Map.of();
+
     NumberSyntax numbers = NumberSyntax.PLAIN;
     Optional<String> datePattern = Optional.empty();
     Optional<String> timestampPattern = Optional.empty();
@@ -28,6 +36,10 @@ final class CsvOptions {
         copy.optionalColumns = optionalColumns;
         copy.missingValues = missingValues;
         copy.keepsSpaces = keepsSpaces;
+        copy.hasQuotes = hasQuotes;
+        copy.allowsShortRows = allowsShortRows;
+        copy.allowsTrailingDelimiters = allowsTrailingDelimiters;
+        copy.positions = positions;
         copy.numbers = numbers;
         copy.datePattern = datePattern;
         copy.timestampPattern = timestampPattern;

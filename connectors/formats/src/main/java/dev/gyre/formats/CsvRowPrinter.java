@@ -20,6 +20,7 @@ final class CsvRowPrinter<T> {
 
     private final RecordType<T> type;
     private final boolean escapesFormulas;
+    private final boolean hasQuotes;
     private final String missingValue;
     private final List<CellType> cellTypes;
     private final CsvSchema schema;
@@ -28,6 +29,7 @@ final class CsvRowPrinter<T> {
         char delimiter = options.delimiter.orElse(',');
         this.type = type;
         this.escapesFormulas = options.escapesFormulas;
+        this.hasQuotes = options.hasQuotes;
         this.missingValue = options.missingValues.isEmpty() ? "" : options.missingValues.getFirst();
         this.cellTypes = type.columns().stream()
                 .map(column -> CellType.of(column, options, delimiter))
@@ -63,6 +65,22 @@ final class CsvRowPrinter<T> {
     }
 
     private String join(String[] cells) {
+        return hasQuotes ? joinQuoted(cells) : joinPlain(cells);
+    }
+
+    private String joinPlain(String[] cells) {
+        char delimiter = schema.getColumnSeparator();
+        for (int i = 0; i < cells.length; i++) {
+            if (cells[i].indexOf(delimiter) >= 0 || cells[i].indexOf('\n') >= 0 || cells[i].indexOf('\r') >= 0) {
+                throw new IllegalArgumentException(
+                        "column " + type.columns().get(i).name() + ": " + MalformedRecordException.quote(cells[i])
+                                + " contains the delimiter or a line break, which cannot be written withoutQuotes()");
+            }
+        }
+        return String.join(String.valueOf(delimiter), cells);
+    }
+
+    private String joinQuoted(String[] cells) {
         var row = new StringWriter();
         try (var generator = FACTORY.createGenerator(row)) {
             generator.setSchema(schema);

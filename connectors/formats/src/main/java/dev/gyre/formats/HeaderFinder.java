@@ -58,7 +58,7 @@ final class HeaderFinder {
         declaredDelimiter(line).ifPresent(declared -> delimiters = List.of(declared));
         Optional<Candidate> best = Optional.empty();
         for (char delimiter : delimiters) {
-            best = better(best, rowEndingHere(new CsvDialect(delimiter, false)));
+            best = better(best, rowEndingHere(new CsvDialect(delimiter, options.hasQuotes, false)));
         }
         closest = better(closest, best);
         return best.filter(candidate -> candidate.missing().isEmpty() && candidate.found() > 0);

@@ -17,6 +17,10 @@ final class RowBinder<T> {
     private final List<String> missingValues;
     private final boolean hasHeader;
     private final CellType[] cellTypes;
+    private final boolean allowsTrailingDelimiters;
+
+    /** The fewest cells that a row may have. */
+    private final int minCells;
 
     /** For each column of the record, the index of its cell, or {@link #ABSENT}. */
     private final int[] cellIndexes;
@@ -31,8 +35,29 @@ final class RowBinder<T> {
                 .map(column -> CellType.of(column, options, delimiter))
                 .toArray(CellType[]::new);
         this.cellIndexes = type.columns().stream()
-                .mapToInt(column -> indexOf(column, headings))
+                .mapToInt(column -> options.positions.containsKey(column.name()) && hasHeader
+                        ? chosenIndex(column, headings, options.positions.get(column.name()))
+                        : indexOf(column, headings))
                 .toArray();
+        this.allowsTrailingDelimiters = options.allowsTrailingDelimiters;
+        this.minCells = options.allowsShortRows ? 0 : allowsTrailingDelimiters ? filled(headings) : headings.size();
+    }
+
+    private static int chosenIndex(Column column, List<String> headings, int index) {
+        if (index >= headings.size() || !column.matches(headings.get(index))) {
+            throw new MalformedRecordException(
+                    "column " + (index + 1) + " is not " + column.name() + ", as columnAt(…) says");
+        }
+        return index;
+    }
+
+    /** Returns the number of cells without the blank ones at the end. */
+    private static int filled(List<String> cells) {
+        int count = cells.size();
+        while (count > 0 && cells.get(count - 1).isBlank()) {
+            count--;
+        }
+        return count;
     }
 
     private static int indexOf(Column column, List<String> headings) {
@@ -42,16 +67,45 @@ final class RowBinder<T> {
         if (indexes.length > 1) {
             throw new MalformedRecordException("columns " + (indexes[0] + 1) + " and " + (indexes[1] + 1) + ", "
                     + quote(headings.get(indexes[0])) + " and " + quote(headings.get(indexes[1])) + ", both match "
-                    + column.name() + "; rename one");
+                    + column.name() + "; rename one, or choose one with columnAt(…)");
         }
         return indexes.length == 0 ? ABSENT : indexes[0];
     }
 
-    List<String> headings() {
-        return headings;
+    /** Returns whether a row is the header again. With one column, a value that equals the heading cannot be told from it. */
+    boolean isRepetition(List<String> cells) {
+        int count = filled(headings);
+        if (filled(cells) != count) {
+            return false;
+        }
+        for (int i = 0; i < count; i++) {
+            if (!cells.get(i).equalsIgnoreCase(headings.get(i))) {
+                return false;
+            }
+        }
+        return count > 1 || !isRecord(cells);
     }
 
-    /** Returns whether {@code cells} contain the headings of all columns of the record, but not all in their places. */
+    /** Returns whether a row names all columns that the header names, and one that it lacks. */
+    boolean isFullerHeader(List<String> cells) {
+        if (IntStream.of(cellIndexes).noneMatch(index -> index == ABSENT)) {
+            return false;
+        }
+        boolean hasMore = false;
+        for (int i = 0; i < cellIndexes.length; i++) {
+            boolean isNamed = cells.stream().anyMatch(type.columns().get(i)::matches);
+            if (!isNamed && cellIndexes[i] != ABSENT) {
+                return false;
+            }
+            hasMore |= isNamed && cellIndexes[i] == ABSENT;
+        }
+        return hasMore;
+    }
+
+    /**
+     * Returns whether {@code cells} contain the headings of all columns of the record, but not all in their places. A valid
+     * record is not meant, unless it consists mostly of headings: other columns may have such words as values.
+     */
     boolean isReordering(List<String> cells) {
         boolean isMoved = false;
         for (int index : cellIndexes) {
@@ -63,28 +117,54 @@ final class RowBinder<T> {
                 isMoved |= place != index;
             }
         }
-        return isMoved;
+        return isMoved && (2 * cells.stream().filter(headings::contains).count() > cells.size() || !isRecord(cells));
+    }
+
+    private boolean isRecord(List<String> cells) {
+        try {
+            bind(cells);
+            return true;
+        } catch (MalformedRecordException e) {
+            return false;
+        }
     }
 
     /** Returns the record of a row, or throws a {@link MalformedRecordException}. */
     T bind(List<String> cells) {
         // Even a surplus cell that is empty is an error: an unquoted delimiter may have shifted the others.
-        if (cells.size() != headings.size()) {
+        if (cells.size() < minCells
+                || (cells.size() > headings.size()
+                        && !(allowsTrailingDelimiters && filled(cells) <= headings.size()))) {
             throw new MalformedRecordException("the row has " + cells.size() + (cells.size() == 1 ? " cell" : " cells")
-                    + ", but " + (hasHeader ? "the header" : type.name()) + " has " + headings.size()
-                    + (cells.size() > headings.size() ? "; a value that contains the delimiter needs quotes" : ""));
+                    + ", but " + (hasHeader ? "the header" : type.name()) + " has " + headings.size() + advice(cells));
         }
+
         @Nullable Object[] values = new Object[cellIndexes.length];
         for (int i = 0; i < values.length; i++) {
             int index = cellIndexes[i];
             try {
-                values[i] = value(type.columns().get(i), cellTypes[i], index == ABSENT ? "" : cells.get(index));
+                values[i] = value(
+                        type.columns().get(i),
+                        cellTypes[i],
+                        index == ABSENT || index >= cells.size() ? "" : cells.get(index));
             } catch (MalformedRecordException e) {
                 throw new MalformedRecordException(
                         "column " + quote(headings.get(index)) + ": " + e.getMessage(), e.getCause());
             }
         }
         return type.create(values);
+    }
+
+    private String advice(List<String> cells) {
+        if (cells.size() > headings.size()) {
+            return "; a value that contains the delimiter needs quotes"
+                    + (filled(cells) <= headings.size()
+                            ? ". If rows end with a delimiter, use allowTrailingDelimiters()"
+                            : "");
+        }
+        return cells.size() >= filled(headings)
+                ? "; if the header ends with a delimiter, use allowTrailingDelimiters()"
+                : "; if that is allowed, use allowShortRows()";
     }
 
     private @Nullable Object value(Column column, CellType cellType, String cell) {

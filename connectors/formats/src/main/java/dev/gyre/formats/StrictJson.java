@@ -46,7 +46,7 @@ final class StrictJson {
     private StrictJson() {}
 
     static ObjectMapper newMapper() {
-        return JsonMapper.builder()
+        return ExactNumbers.configure(JsonMapper.builder())
                 .annotationIntrospector(new RequiredComponents())
                 .addModules(new Jdk8Module(), new JavaTimeModule(), times())
                 .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)

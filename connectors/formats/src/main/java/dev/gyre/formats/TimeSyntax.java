@@ -84,10 +84,11 @@ final class TimeSyntax {
     /**
      * Returns a formatter that rejects dates such as 30 February, and has English names.
      *
-     * @throws IllegalArgumentException if {@code pattern} is invalid
+     * @throws IllegalArgumentException if {@code pattern} is invalid, or almost certainly a mistake
      */
     static DateTimeFormatter formatter(String pattern) {
-        var builder = new DateTimeFormatterBuilder().parseCaseInsensitive().appendPattern(pattern);
+        var builder = new DateTimeFormatterBuilder().parseCaseInsensitive();
+        TimePatterns.append(pattern, builder);
         // A strict formatter resolves "yyyy" only together with an era.
         return strict(pattern.contains("y") ? builder.parseDefaulting(ChronoField.ERA, 1) : builder);
     }

@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -105,9 +106,9 @@ class CsvReadingTest {
                 .containsExactly(
                         "line 4 of input: column \"itemId\": \"x\" is not a number; if it stands for a missing value,"
                                 + " list it in missingValues(…)",
-                        "line 5 of input: the row has 2 cells, but the header has 3",
+                        "line 5 of input: the row has 2 cells, but the header has 3; if that is allowed, use allowShortRows()",
                         "line 6 of input: the row has 4 cells, but the header has 3; a value that contains the"
-                                + " delimiter needs quotes",
+                                + " delimiter needs quotes. If rows end with a delimiter, use allowTrailingDelimiters()",
                         "line 7 of input: text follows a closing quote; within quotes, write a quote twice",
                         "line 8 of input: the constructor of Item threw java.lang.IllegalArgumentException: negative id",
                         "line 10 of input: the row has a line break outside quotes");
@@ -210,5 +211,76 @@ class CsvReadingTest {
         try (var kit = SourceKit.of(TextFiles.file(file).as(CSV).withOrigin()).batch(1)) {
             assertThat(kit.run()).map(row -> row.line()).containsExactly(4L, 5L, 8L);
         }
+    }
+
+    @Test
+    void withoutQuotesEveryLineIsARowAndQuotationMarksAreText() throws IOException {
+        var plain = CSV.withoutQuotes().delimiter('\t');
+        var items = List.of(item(1, "\"opens"), item(2, "closes\""));
+
+        assertThat(Reading.of(folder, plain, "itemId\tname\tnote\n1\t\"opens\t\n2\tcloses\"\t\n"))
+                .isEqualTo(new Reading<>(items, List.of()));
+        assertThat(plain.line(items.getFirst())).isEqualTo("1\t\"opens\t");
+        assertThatThrownBy(() -> plain.line(item(1, "a\tb"))).hasMessageContainingAll("column name", "withoutQuotes()");
+    }
+
+    @Test
+    void shortRowsAndTrailingDelimitersAreAcceptedByTheOptionThatTheirRejectionNames() throws IOException {
+        var text = HEADER + "1,short\n2,trailing,,,\n3,shifted,by,one\n";
+
+        assertThat(read(text).rejections())
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("allowShortRows()"),
+                        second -> assertThat(second).contains("allowTrailingDelimiters()"),
+                        third -> assertThat(third).doesNotContain("allow"));
+        assertThat(Reading.of(folder, CSV.allowShortRows(), text).records()).containsExactly(item(1, "short"));
+        assertThat(Reading.of(folder, CSV.allowTrailingDelimiters(), text).records())
+                .containsExactly(item(2, "trailing"));
+    }
+
+    @Test
+    void duplicateHeadingIsChosenByItsPosition() throws IOException {
+        var text = "itemId,name,name,note\n1,first,second,\n";
+
+        assertThat(Reading.of(folder, CSV.columnAt("name", 3), text).records()).containsExactly(item(1, "second"));
+        assertThatThrownBy(() -> Reading.of(folder, CSV.columnAt("name", 4), text))
+                .hasMessageContaining("column 4 is not name");
+    }
+
+    @Test
+    void valuesThatEqualHeadingsAreData() throws IOException {
+        record Contact(String email, String phone) {}
+        record Word(String word) {}
+        var contacts = "id,first,second,email,phone\n2,email,phone,a@example.org,555\nID,First,Second,Email,Phone\n";
+
+        assertThat(Reading.of(folder, Csv.of(Contact.class), contacts).records())
+                .containsExactly(new Contact("a@example.org", "555"));
+        assertThat(Reading.of(folder, Csv.of(Word.class), "word\na\nword\n").records())
+                .containsExactly(new Word("a"), new Word("word"));
+    }
+
+    @Test
+    void titleThatNamesOnlyTheRequiredColumnsIsNotTakenForTheHeaderSilently() throws IOException {
+        var text = "itemId,name,\n" + HEADER + "1,a,b\n";
+        var lenient = CSV.optionalColumns("note");
+
+        assertThatThrownBy(() -> Reading.of(folder, lenient, text)).hasMessageContaining("skipLines(…)");
+        assertThat(Reading.of(folder, lenient.skipLines(1), text).records())
+                .containsExactly(new Item(1, "a", Optional.of("b")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"YYYY-MM-dd", "yyyy-MM-DD", "yyyy-mm-dd", "yyyy-MM-dd hh:mm", "yyyy-MM-dd HH:MM"})
+    void patternThatIsAlmostCertainlyAMistakeIsRefused(String pattern) {
+        assertThatThrownBy(() -> CSV.timestampPattern(pattern)).hasMessageContaining("almost certainly a mistake");
+    }
+
+    @Test
+    void yearOfTwoDigitsIsFrom1969To2068() throws IOException {
+        record Day(LocalDate day) {}
+
+        assertThat(Reading.of(folder, Csv.of(Day.class).datePattern("dd.MM.yy"), "day\n01.02.69\n01.02.68\n")
+                        .records())
+                .containsExactly(new Day(LocalDate.of(1969, 2, 1)), new Day(LocalDate.of(2068, 2, 1)));
     }
 }

@@ -3,18 +3,23 @@ package dev.gyre.formats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class JsonLinesTest {
     record Part(String partName) {}
@@ -76,5 +81,37 @@ class JsonLinesTest {
         assertThat(changed.records()).containsExactly(new Part("a"));
         assertThat(changed.rejections()).singleElement().asString().contains("line 2", "part_name", "missing");
         assertThat(Reading.of(folder, JsonLines.of(Part.class), text).records()).containsExactly(new Part("b"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {JsonNode.class, Map.class})
+    void copyWithoutADeclaredTypeKeepsEveryDigit(Class<Object> type) throws IOException {
+        var line = "{\"exact\":12345678901234567.89,\"plain\":[0.5,3]}";
+        var format = JsonLines.of(type);
+
+        assertThat(Reading.of(folder, format, line + "\n").records())
+                .map(format::line)
+                .containsExactly(line);
+    }
+
+    @Test
+    void numberThatWouldChangeItsValueIsRejected() throws IOException {
+        record Flat(double value) {}
+        record Mixed(Optional<Byte> small, Optional<Date> date, Optional<Duration> length) {}
+
+        assertThat(Reading.of(folder, JsonLines.of(Flat.class), "{\"value\":1e999}\n")
+                        .rejections())
+                .singleElement()
+                .asString()
+                .contains("out of the range");
+        assertThat(Reading.of(
+                                folder,
+                                JsonLines.of(Mixed.class),
+                                "{\"small\":200}\n{\"date\":1}\n{\"length\":1}\n{\"small\":-56}\n")
+                        .rejections())
+                .satisfiesExactly(
+                        small -> assertThat(small).contains("out of the range"),
+                        date -> assertThat(date).contains("has no unit"),
+                        length -> assertThat(length).contains("has no unit"));
     }
 }

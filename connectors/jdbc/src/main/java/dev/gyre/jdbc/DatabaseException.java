@@ -28,11 +28,11 @@ final class DatabaseException extends RuntimeException {
      */
     private static final Set<String> PERMANENT_CLASSES = Set.of("21", "22", "23", "42", "0A", "28", "3D", "3F");
 
-    /** The SQLSTATE classes of a refused row: cardinality, data, constraints, a view's check option. */
-    private static final Set<String> ROW_CLASSES = Set.of("21", "22", "23", "44");
+    /** The SQLSTATE classes of a refused row: cardinality, data, constraints, a view's check option, PL/pgSQL. */
+    private static final Set<String> ROW_CLASSES = Set.of("21", "22", "23", "44", "P0");
 
     /** Further SQLSTATEs of a refused row: it is too large for an index, or a trigger has raised an exception. */
-    private static final Set<String> ROW_STATES = Set.of("54000", "P0001", "45000");
+    private static final Set<String> ROW_STATES = Set.of("54000", "45000");
 
     /** The SQLSTATEs of a prepared statement whose name is taken or unknown. */
     private static final Set<String> STATEMENT_NAME_STATES = Set.of("42P05", "26000");
@@ -102,7 +102,26 @@ final class DatabaseException extends RuntimeException {
 
     /** Returns whether a value or row caused the failure. */
     static boolean isCausedByRow(SQLException e) {
-        return ROW_CLASSES.contains(kind(e)) || ROW_STATES.contains(state(e));
+        return ROW_CLASSES.contains(kind(e))
+                || ROW_STATES.contains(state(e))
+                || (!TRANSIENT_CLASSES.contains(kind(e)) && !TRANSIENT_STATES.contains(state(e)) && isRaised(e));
+    }
+
+    /** Returns whether a function of PostgreSQL has executed {@code RAISE}, with a SQLSTATE of its own choice. */
+    private static boolean isRaised(SQLException failure) {
+        var error = RowWriter.error(failure);
+        if (!error.getClass().getName().equals("org.postgresql.util.PSQLException")) {
+            return false;
+        }
+        try {
+            var message = error.getClass().getMethod("getServerErrorMessage").invoke(error);
+            return message != null
+                    && "exec_stmt_raise"
+                            .equals(message.getClass().getMethod("getRoutine").invoke(message));
+        } catch (ReflectiveOperationException e) {
+            failure.addSuppressed(e);
+            return false;
+        }
     }
 
     /** Returns whether the failure is a constraint violation, such as a duplicate key. */

@@ -3,6 +3,7 @@ package dev.gyre.jdbc;
 import dev.gyre.stream.api.PermanentFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -63,6 +64,44 @@ final class RowWriter {
         }
     }
 
+    /** Makes PostgreSQL write the current transaction to disk before it confirms it, even if it is set not to. */
+    static void requireDurableCommit(Connection connection) throws SQLException {
+        if (Dialect.of(connection) == Dialect.POSTGRESQL) {
+            try (var statement = connection.createStatement()) {
+                statement.execute(
+                        "SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'");
+            }
+        }
+    }
+
+    /** Returns whether a table refers to itself or has a second unique key, so that the order of different rows matters. */
+    static boolean dependsOnOrder(Connection connection, RowLayout layout) throws SQLException {
+        var table = layout.table();
+        var about = connection.getMetaData();
+        boolean isMySql = Dialect.of(connection) == Dialect.MYSQL;
+        var catalog = isMySql ? table.schema().orElse(connection.getCatalog()) : null;
+        var schema = isMySql ? null : table.schema().orElse(null);
+        try (var references = about.getImportedKeys(catalog, schema, table.name())) {
+            while (references.next()) {
+                if (table.name().equalsIgnoreCase(references.getString("PKTABLE_NAME"))) {
+                    return true;
+                }
+            }
+        }
+        var key = layout.columns().subList(0, layout.keys());
+        try (var indexes = about.getIndexInfo(catalog, schema, table.name(), true, true)) {
+            while (indexes.next()) {
+                var column = indexes.getString("COLUMN_NAME");
+                if (!indexes.getBoolean("NON_UNIQUE")
+                        && column != null
+                        && key.stream().noneMatch(column::equalsIgnoreCase)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
     /** Writes and deletes rows of one layout, in order. */
     static void write(Connection connection, List<Row> rows) throws SQLException {
         var binder = ValueBinder.of(connection);
@@ -82,14 +121,22 @@ final class RowWriter {
             int next = from;
             int batched = 0;
             long bytes = 0;
+            // With this setting the driver joins a batch into one statement, which must not change a row twice.
+            boolean needsDistinctKeys = first.layout().keys() > 0
+                    && String.valueOf(connection.getMetaData().getURL()).contains("reWriteBatchedInserts=true");
+            var keys = new HashSet<Object>();
             for (; next < rows.size() && rows.get(next).isDeletion() == first.isDeletion(); next++) {
-                if (batched == BATCH_ROWS || bytes >= BATCH_BYTES) {
+                var row = rows.get(next);
+                if (batched == BATCH_ROWS || bytes >= BATCH_BYTES || (needsDistinctKeys && keys.contains(row.key()))) {
                     prepared.executeBatch();
                     batched = 0;
                     bytes = 0;
+                    keys.clear();
                 }
-                var row = rows.get(next);
-                binder.bind(prepared, row.values());
+                if (needsDistinctKeys) {
+                    keys.add(row.key());
+                }
+                binder.bind(prepared, row.values(), first.layout().statement().isEmpty());
                 prepared.addBatch();
                 batched++;
                 bytes += row.bytes();

@@ -26,6 +26,7 @@ record TableOutput(RowLayout layout, Optional<DeadLetterTable> deadLetters) {
      */
     Optional<RefusalException> commit(Connection connection, List<Row> rows, List<RefusedRecord<Row>> refused)
             throws SQLException {
+        RowWriter.requireDurableCommit(connection);
         if (deadLetters.isPresent()) {
             deadLetters.get().insert(connection, refused);
         }

@@ -39,9 +39,13 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
     private final long maxBytes;
     /**
      * Whether a row replaces an unsent one of the same key. That changes the result if a custom statement compares or
-     * adds rows, or if the later row may be refused and left out.
+     * adds rows, if the later row may be refused and left out, or if constraints relate the rows of the table. The last
+     * is known only when the connection is open.
      */
-    private final boolean keepsLastOnly;
+    private volatile boolean mayKeepLastOnly;
+
+    /** The value of {@link #mayKeepLastOnly} for the next batch. */
+    private boolean keepsLastOnly;
 
     private LinkedHashMap<Object, Row> next = new LinkedHashMap<>();
     private long nextBytes;
@@ -64,7 +68,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
         this.output = output;
         this.refusals = new RefusalHandler<>(environment, options, Row::toString);
         this.maxBytes = Math.ceilDiv(options.bufferBytes(), 2);
-        this.keepsLastOnly = mapper.layout().statement().isEmpty() && refusals.failsJob();
+        boolean isPlain = mapper.layout().statement().isEmpty() && refusals.failsJob();
         this.connectionThread = new ConnectionThread(database, mapper.layout().table(), false);
         this.orphanedBatches = orphanedBatches;
         var before = List.copyOf(orphanedBatches);
@@ -72,6 +76,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
             before.forEach(UpsertWriter::await);
             orphanedBatches.removeIf(Future::isDone);
             output.open(connection);
+            mayKeepLastOnly = isPlain && !RowWriter.dependsOnOrder(connection, mapper.layout());
             return output;
         });
     }
@@ -88,6 +93,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
     @Override
     public void write(T value, long time) {
         var row = mapper.row(value);
+        keepsLastOnly = next.isEmpty() ? mayKeepLastOnly : keepsLastOnly;
         var replaced = next.putLast(keepsLastOnly ? row.key() : next.size(), row);
         nextBytes += row.bytes() - (replaced == null ? 0 : replaced.bytes());
     }

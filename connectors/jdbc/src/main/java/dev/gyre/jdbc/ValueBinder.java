@@ -52,10 +52,19 @@ record ValueBinder(Dialect dialect, boolean hasUuids, Optional<ZoneId> textZone)
                 dialect, hasUuids, dropsFractions ? Optional.of(ZoneId.systemDefault()) : Optional.empty());
     }
 
-    /** Binds one value to each parameter. */
-    void bind(PreparedStatement statement, List<@Nullable Object> values) throws SQLException {
+    /**
+     * Binds one value to each parameter.
+     *
+     * @param areColumns whether each parameter stands for a column. PostgreSQL then converts text to the column's type, such as
+     *     {@code jsonb} or an enum. In other statements it may be unable to infer a type
+     */
+    void bind(PreparedStatement statement, List<@Nullable Object> values, boolean areColumns) throws SQLException {
         for (int i = 0; i < values.size(); i++) {
-            bind(statement, i + 1, values.get(i));
+            if (areColumns && dialect == Dialect.POSTGRESQL && values.get(i) instanceof String text) {
+                statement.setObject(i + 1, text, Types.OTHER);
+            } else {
+                bind(statement, i + 1, values.get(i));
+            }
         }
     }
 

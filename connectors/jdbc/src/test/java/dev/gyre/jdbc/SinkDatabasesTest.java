@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the sinks against each supported database and driver. */
 @Timeout(120)
@@ -148,5 +149,61 @@ class SinkDatabasesTest {
                 .isInstanceOf(PermanentFailure.class)
                 .hasMessageContaining("storage engine MyISAM")
                 .hasMessageContaining("ALTER TABLE `stock` ENGINE = InnoDB");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void upsertsThatSwapUniqueValuesKeepTheirOrder(Database database) throws SQLException {
+        var tables = database.fresh();
+        tables.run(
+                "CREATE TABLE stock (item VARCHAR(20) PRIMARY KEY, n INT UNIQUE)",
+                "INSERT INTO stock VALUES ('a', 1), ('b', 2)");
+        var sink = JdbcSink.upserts(tables.database(), "stock", "item", Change::item)
+                .column("n", Change::n);
+
+        write(sink, List.of(new Change("a", 3), new Change("b", 1), new Change("a", 2)));
+
+        assertThat(tables.rows("SELECT * FROM stock ORDER BY item")).containsExactly("a 2", "b 1");
+    }
+
+    @Test
+    void rowIsUpsertedBeforeTheOneThatRefersToIt() throws SQLException {
+        var tables = Database.POSTGRESQL.fresh();
+        tables.run("CREATE TABLE parts (id TEXT PRIMARY KEY, parent TEXT REFERENCES parts)");
+        var sink = JdbcSink.<String>upserts(tables.database(), "parts", "id", id -> id)
+                .column("parent", id -> "root");
+
+        write(sink, List.of("root", "child", "root"));
+
+        assertThat(tables.rows("SELECT id FROM parts")).containsExactlyInAnyOrder("root", "child");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT 1 INTO STRICT NEW.n WHERE false", "ASSERT false", "RAISE SQLSTATE 'U0001'"})
+    void anyExceptionOfATriggerRefusesItsRow(String statement) throws SQLException {
+        var tables = Database.POSTGRESQL.fresh();
+        tables.run(
+                STOCK,
+                "CREATE FUNCTION guard() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN IF NEW.n = 2 THEN " + statement
+                        + "; END IF; RETURN NEW; END $$",
+                "CREATE TRIGGER guarded BEFORE INSERT ON stock FOR EACH ROW EXECUTE FUNCTION guard()");
+        var sink = JdbcSink.appends(tables.database(), "stock", "item", Change::item)
+                .column("n", Change::n);
+
+        write(sink.deadLetters("refused"), List.of(new Change("a", 1), new Change("b", 2)));
+
+        assertThat(tables.rows("SELECT * FROM stock")).containsExactly("a 1");
+        assertThat(tables.rows("SELECT count(*) FROM refused")).containsExactly("1");
+    }
+
+    @Test
+    void textTakesTheTypeOfItsColumnInACommitThatIsSynchronousWhateverTheSetting() throws SQLException {
+        var tables = Database.POSTGRESQL.fresh();
+        tables.run("CREATE TABLE t (body JSONB, mode TEXT DEFAULT current_setting('synchronous_commit'))");
+        tables.run("ALTER DATABASE " + tables.name() + " SET synchronous_commit = off");
+
+        write(JdbcSink.<String>appends(tables.database(), "t", "body", text -> text), List.of("{\"a\":1}"));
+
+        assertThat(tables.rows("SELECT body -> 'a', mode FROM t")).containsExactly("1 on");
     }
 }

@@ -1,6 +1,7 @@
 package dev.gyre.kafka;
 
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.TransientFailure;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -32,7 +33,7 @@ final class KafkaErrors {
     /** The number of characters of a key or a value that a message quotes. */
     private static final int QUOTED_CHARS = 60;
 
-    /** The causes for which a deserializer fails whatever the record is, as when a schema registry does not answer. */
+    /** The causes for which a serializer or a deserializer fails whatever the record is, as when a schema registry does not answer. */
     private static final List<Class<? extends Throwable>> UNRELATED_TO_RECORD = List.of(
             SocketException.class,
             SocketTimeoutException.class,
@@ -42,7 +43,11 @@ final class KafkaErrors {
             RetriableException.class,
             AuthenticationException.class,
             AuthorizationException.class,
+            TransientFailure.class,
             PermanentFailure.class);
+
+    /** The methods with which the exceptions of the clients of Confluent's and Apicurio's registries return an HTTP status. */
+    private static final List<String> STATUS_METHODS = List.of("getStatus", "getResponseStatusCode");
 
     private KafkaErrors() {}
 
@@ -112,9 +117,31 @@ final class KafkaErrors {
         return false;
     }
 
-    /** Returns whether the exception of a deserializer says nothing about the record that it was given. */
+    /** Returns whether the exception of a serializer or a deserializer says nothing about the record that it was given. */
     static boolean isUnrelatedToRecord(Throwable thrown) {
+        for (var each = thrown; each != null; each = each.getCause()) {
+            int status = httpStatus(each);
+            if (status >= 500 || List.of(401, 403, 408, 429).contains(status)) {
+                return true;
+            }
+        }
         return UNRELATED_TO_RECORD.stream().anyMatch(type -> hasCause(thrown, type));
+    }
+
+    /** Returns the HTTP status with which a registry has answered, or 0. The connector depends on no registry's client. */
+    private static int httpStatus(Throwable thrown) {
+        for (var method : thrown.getClass().getMethods()) {
+            if (STATUS_METHODS.contains(method.getName())
+                    && method.getParameterCount() == 0
+                    && method.getReturnType() == int.class) {
+                try {
+                    return (Integer) method.invoke(thrown);
+                } catch (ReflectiveOperationException e) {
+                    thrown.addSuppressed(e);
+                }
+            }
+        }
+        return 0;
     }
 
     /** Says why a request has failed, and what to do. The producer wraps the failures of a transaction. */

@@ -290,6 +290,11 @@ public final class KafkaSource<T> implements Source<T> {
     }
 
     @Override
+    public boolean hasUnsavedStart() {
+        return lister.hasUnsavedStart();
+    }
+
+    @Override
     public boolean canListPartitions() {
         return lister.isDone();
     }
@@ -347,6 +352,9 @@ public final class KafkaSource<T> implements Source<T> {
     }
 
     private Partition<T> open(TopicPartition partition, Position position) {
+        if (!(position instanceof Position.Initial)) {
+            lister.saved();
+        }
         var request = ReadRequest.of(partition, position, settings, lister.endsAtStart());
         var decoder = RecordDecoder.open(decoders, settings.properties());
         fetchers.values().removeIf(Fetcher::isClosed);
@@ -356,7 +364,7 @@ public final class KafkaSource<T> implements Source<T> {
             fetchers.put(Thread.currentThread(), fetcher);
         }
         var feed = fetcher.open(partition, request, readAhead);
-        return new TopicPartitionReader<>(settings, fetcher, feed, decoder);
+        return new TopicPartitionReader<>(settings, fetcher, feed, decoder, lister::saved);
     }
 
     /** Returns the bytes of fetched records that the source holds in this process. */

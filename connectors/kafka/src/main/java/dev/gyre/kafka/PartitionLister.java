@@ -23,7 +23,13 @@ final class PartitionLister {
     private @Nullable List<String> known;
     private @Nullable CompletableFuture<List<TopicPartition>> pending;
     private volatile List<String> warnings = List.of();
-    private volatile Optional<Map<TopicPartition, Long>> endsAtStart = Optional.empty();
+    private volatile Optional<Ends> endsAtStart = Optional.empty();
+
+    /** Whether partitions start at their latest offsets, and no committed snapshot has those yet. */
+    private volatile boolean hasUnsavedStart;
+
+    /** The latest offsets of all partitions, as a start and as an end. They differ while a transaction is open. */
+    record Ends(Map<TopicPartition, Long> asStart, Map<TopicPartition, Long> asEnd) {}
 
     PartitionLister(SourceSettings settings) {
         this.settings = settings;
@@ -39,8 +45,11 @@ final class PartitionLister {
         try (var brokers = new Brokers(settings.properties())) {
             partitions = list(brokers, true);
             if (settings.usesLatest()) {
-                endsAtStart = Optional.of(findEnds(brokers, partitions));
+                var finder = new OffsetFinder(brokers, settings.properties());
+                endsAtStart =
+                        Optional.of(new Ends(findEnds(finder, partitions), findEnds(finder.forEnds(), partitions)));
             }
+            hasUnsavedStart = settings.start().uses(Place.Latest.class) && !partitions.isEmpty();
         } catch (RuntimeException e) {
             throw failure(e);
         }
@@ -49,8 +58,7 @@ final class PartitionLister {
         }
     }
 
-    private Map<TopicPartition, Long> findEnds(Brokers brokers, List<TopicPartition> partitions) {
-        var finder = new OffsetFinder(brokers, settings.properties());
+    private static Map<TopicPartition, Long> findEnds(OffsetFinder finder, List<TopicPartition> partitions) {
         var ends = finder.find(new Place.Latest(), partitions);
         var missing = partitions.stream().filter(one -> !ends.containsKey(one)).toList();
         if (!missing.isEmpty()) {
@@ -60,8 +68,17 @@ final class PartitionLister {
     }
 
     /** Returns the end offsets of all partitions when the job was started, if that happened in this process. */
-    Optional<Map<TopicPartition, Long>> endsAtStart() {
+    Optional<Ends> endsAtStart() {
         return endsAtStart;
+    }
+
+    boolean hasUnsavedStart() {
+        return hasUnsavedStart;
+    }
+
+    /** Notes that a snapshot has the position of a partition. All of a listing are opened at once, so it has the others too. */
+    void saved() {
+        hasUnsavedStart = false;
     }
 
     /** Starts a listing unless one is under way, and returns whether it has ended. */

@@ -146,7 +146,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
     private void resolve(OffsetFinder finder, List<Online> unresolved, Place latest) {
         var starts =
                 find(finder, unresolved, request -> Optional.of(request.start().replaceLatest(latest)));
-        var ends = find(finder, unresolved, ReadRequest::end);
+        var ends = find(finder.forEnds(), unresolved, ReadRequest::end);
         for (var one : unresolved) {
             var request = one.feed().request();
             long start = starts.getOrDefault(one.partition(), -1L);
@@ -218,7 +218,7 @@ final class PartitionMonitor implements BackgroundThread.Task {
                         problem + ". To continue anyway, restart the job with ifGone(Start.earliest()) or another"
                                 + " start on its source"));
         var start = offset(finder, instead, one);
-        var end = until.isEmpty() ? Optional.of(Position.NO_END) : offset(finder, until.get(), one);
+        var end = until.isEmpty() ? Optional.of(Position.NO_END) : offset(finder.forEnds(), until.get(), one);
         if (start.isEmpty() || end.isEmpty()) {
             return;
         }

@@ -22,20 +22,21 @@ record ReadRequest(Position position, Place start, Optional<Place> end) {
             TopicPartition partition,
             Position position,
             SourceSettings settings,
-            Optional<Map<TopicPartition, Long>> endsAtStart) {
-        var endAtStart = endsAtStart.map(ends -> ends.get(partition)).map(offset -> at(partition, offset));
+            Optional<PartitionLister.Ends> endsAtStart) {
+        var asStart = endsAtStart.map(ends -> ends.asStart().get(partition)).map(offset -> at(partition, offset));
+        var asEnd = endsAtStart.map(ends -> ends.asEnd().get(partition)).map(offset -> at(partition, offset));
         var start = switch (position) {
             case Position.Initial initial ->
                 settings.start()
                         .replaceLatest(
-                                endAtStart.orElse(endsAtStart.isPresent() ? new Place.Earliest() : new Place.Latest()));
+                                asStart.orElse(endsAtStart.isPresent() ? new Place.Earliest() : new Place.Latest()));
             case Position.Discovered discovered -> settings.start().replaceLatest(new Place.Earliest());
             case Position.Timed(var time) -> new Place.Time(time);
             case Position.At stored -> at(partition, stored.offset());
         };
         var latest = position instanceof Position.At stored && stored.end() != Position.NO_END
                 ? at(partition, stored.end())
-                : endAtStart.orElse(new Place.Latest());
+                : asEnd.orElse(new Place.Latest());
         // An offset that is known goes into the very first snapshot, even if no broker answers.
         var known = start.known(partition);
         return new ReadRequest(

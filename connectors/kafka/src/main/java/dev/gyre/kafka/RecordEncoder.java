@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.stream.writeahead.RecordBuffer;
 import java.util.List;
 import java.util.function.Function;
@@ -47,7 +48,7 @@ final class RecordEncoder<T> implements RecordBuffer<T> {
 
     @Override
     public void add(T value, long time) {
-        var made = function.apply(value);
+        var made = serialize(value);
         long bytes = FRAME + length(made.key()) + length(made.value());
         for (var header : made.headers()) {
             bytes += FRAME_OF_HEADER + header.key().length() * 3L + length(header.value());
@@ -59,6 +60,16 @@ final class RecordEncoder<T> implements RecordBuffer<T> {
                             + " or skip such records with onError(…)");
         }
         packed.add(made, made.timestamp() == null ? timestamp(time) : made.timestamp());
+    }
+
+    private ProducerRecord<byte[], byte[]> serialize(T value) {
+        try {
+            return function.apply(value);
+        } catch (RuntimeException e) {
+            throw KafkaErrors.isUnrelatedToRecord(e)
+                    ? new TransientFailure("records cannot be serialized at the moment: " + e, e)
+                    : e;
+        }
     }
 
     private long timestamp(long eventNanos) {

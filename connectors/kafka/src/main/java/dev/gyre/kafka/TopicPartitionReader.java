@@ -8,6 +8,7 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.api.TransientFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,13 +34,18 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     private final RecordDecoder<T> decoder;
     private final boolean commits;
 
+    /** Is run when a snapshot has a position of this partition. */
+    private final Runnable onSaved;
+
     private @Nullable FetchedBatch batch;
     private List<ConsumerRecord<byte[], byte[]>> records = List.of();
     private int taken;
     private int idle;
     private boolean isFinished;
 
-    TopicPartitionReader(SourceSettings settings, Fetcher fetcher, PartitionFeed feed, RecordDecoder<T> decoder) {
+    TopicPartitionReader(
+            SourceSettings settings, Fetcher fetcher, PartitionFeed feed, RecordDecoder<T> decoder, Runnable onSaved) {
+        this.onSaved = onSaved;
         this.settings = settings;
         this.fetcher = fetcher;
         this.feed = feed;
@@ -125,7 +131,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
             throw permanent;
         }
         if (KafkaErrors.isUnrelatedToRecord(cause)) {
-            throw new IllegalStateException(origin + " cannot be deserialized at the moment: " + cause, cause);
+            throw new TransientFailure(origin + " cannot be deserialized at the moment: " + cause, cause);
         }
         var bytes = record.value() == null ? new byte[0] : record.value();
         out.reject(RawRecord.of(origin, bytes).withOriginal(record), cause);
@@ -205,13 +211,17 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
 
     @Override
     public void committed(Object position) {
-        if (commits && Position.of(feed.partition(), Optional.of(position)) instanceof Position.At at) {
-            fetcher.commit(feed.partition(), at.offset());
+        if (Position.of(feed.partition(), Optional.of(position)) instanceof Position.At at) {
+            onSaved.run();
+            if (commits) {
+                fetcher.commit(feed.partition(), at.offset());
+            }
         }
     }
 
     @Override
     public void close() {
+
         fetcher.close(feed);
         decoder.serdes().close();
     }

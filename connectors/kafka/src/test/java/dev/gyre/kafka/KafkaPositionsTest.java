@@ -25,6 +25,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests where a source starts and ends, and what it does when topics change while the job is stopped. */
 @Timeout(240)
@@ -236,5 +238,42 @@ class KafkaPositionsTest {
                 .isEqualTo(new Position.Timed(Instant.ofEpochSecond(1)));
         assertThatThrownBy(() -> Position.of(partition, Optional.of("line 3")))
                 .hasMessageContainingAll("orders-0", "another kind of source");
+    }
+
+    @Test
+    void latestIsDurableWhenTheStartReturns() throws InterruptedException {
+        var topic = TestTopic.create("durable", 1);
+        topic.write(0, "history");
+        CollectingJob.start(topic.source().from(Start.latest()), folder).close();
+        topic.write(0, "while stopped");
+
+        try (var job = CollectingJob.start(topic.source().from(Start.latest()), folder)) {
+            topic.write(0, "last");
+            job.awaitExactly("while stopped", "last");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void endIncludesRecordsBehindAnOpenTransaction(boolean isByTime) throws InterruptedException {
+        var topic = TestTopic.create("open", 1);
+        try (var other = TestTopic.producer(Map.of("transactional.id", topic.name()))) {
+            other.initTransactions();
+            other.beginTransaction();
+            var past = Instant.now().minusSeconds(60);
+            TestTopic.send(other, new ProducerRecord<>(topic.name(), 0, past.toEpochMilli(), "key", "transactional"));
+            other.flush();
+            writeAt(topic, past, "plain");
+            var source = topic.source().until(isByTime ? End.at(past.plusSeconds(1)) : End.latest());
+
+            try (var reader = source.open(topic.partition(0).toString(), Optional.empty())) {
+                Eventually.holds(() -> reader.isReady()
+                        && Position.of(topic.partition(0), Optional.of(reader.position())) instanceof Position.At at
+                        && at.end() != Position.NO_END);
+                assertThat(((Position.At) Position.of(topic.partition(0), Optional.of(reader.position()))).end())
+                        .isEqualTo(2);
+            }
+            other.abortTransaction();
+        }
     }
 }

@@ -4,24 +4,32 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.stream.Job;
+import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.testing.SinkKit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.serialization.Serializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the sink with records that brokers refuse. */
 @Timeout(240)
@@ -173,5 +181,44 @@ class KafkaRefusalsTest {
             kit.write("keyless");
             assertThatThrownBy(kit::snapshot).hasMessageContainingAll("dead-letter topic", "must not be compacted");
         }
+    }
+
+    /** An exception in the manner of the client of a schema registry. */
+    public static final class RegistryException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final int status;
+
+        RegistryException(int status) {
+            this.status = status;
+        }
+
+        public int getStatus() {
+            return status;
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"503, 2", "409, 1"})
+    void onErrorSkipsARecordThatARegistryRefusesButNotOneThatMeetsAnOutage(int status, int written)
+            throws InterruptedException {
+        var plain = TestTopic.create("registry", 1);
+        var hasFailed = new AtomicBoolean();
+        Serializer<String> serializer = (name, value) -> {
+            if (!hasFailed.getAndSet(true)) {
+                throw new SerializationException("the schema cannot be registered", new RegistryException(status));
+            }
+            return value.getBytes(UTF_8);
+        };
+        var sink = KafkaSink.values(plain.brokers(), plain.name(), () -> serializer);
+        var job = Job.named(
+                "write",
+                flow -> flow.source("in", Sources.of("a", "b")).onError().sink("out", sink));
+
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+            running.awaitComplete();
+        }
+
+        assertThat(plain.settledValues()).hasSize(written);
     }
 }

@@ -243,7 +243,8 @@ public final class FlatRecordReader {
         int from = at;
         var number = skipNumber() ? new String(json, from, at - from, StandardCharsets.ISO_8859_1) : null;
         // As an integer, "-0" has no sign.
-        return number == null || number.equals("-0") ? null : Double.valueOf(number);
+        var value = number == null || number.equals("-0") ? null : Double.valueOf(number);
+        return value == null || value.isInfinite() ? null : value;
     }
 
     private boolean skipScalar() {

@@ -107,6 +107,18 @@ public interface Source<T> {
     }
 
     /**
+     * Returns whether {@link #checkInputAtStart} has determined a starting position that would be another one at the next start,
+     * such as the current end of a topic, and that is not yet in a {@linkplain Partition#committed committed} snapshot.
+     * {@link dev.gyre.stream.LocalJob#start} takes snapshots of a durable job until this is false. The default implementation
+     * returns false.
+     *
+     * @since 0.3.0
+     */
+    default boolean hasUnsavedStart() {
+        return false;
+    }
+
+    /**
      * Returns the interval at which a running job calls {@link #partitions} to discover new partitions. A source that
      * returns an interval never ends, even if all its partitions are finished.
      *

@@ -22,10 +22,14 @@ final class FileLocator {
     /** The rotated file that the reader has left last, with the size that it had then. */
     private Optional<FoundFile> left = Optional.empty();
 
+    /** The file whose predecessor is missing. */
+    private Optional<FoundFile> afterGap = Optional.empty();
+
     private enum Trouble {
         ALIAS,
         TRUNCATED,
         LOST,
+        GAP,
         STRAY,
         LATE
     }
@@ -67,6 +71,14 @@ final class FileLocator {
 
     List<String> warnings() {
         left.ifPresent(this::checkForLateWrites);
+        // A rotation that renumbers its files leaves a gap for a moment.
+        if (afterGap.isPresent()
+                && FileStat.at(afterGap.get().path())
+                        .filter(afterGap.get().stat()::mayBe)
+                        .isEmpty()) {
+            afterGap = Optional.empty();
+            warnings.remove(Trouble.GAP);
+        }
         return List.copyOf(warnings.values());
     }
 
@@ -331,7 +343,15 @@ final class FileLocator {
                         stray.path() + " is not read, although it looks like a rotated file of " + path
                                 + ", because it is named differently from " + file.path()
                                 + "; if it is one, read it with another job"));
-        return files.after(file);
+        var later = files.after(file);
+        files.afterGap(file).ifPresent(next -> {
+            afterGap = Optional.of(next);
+            warnings.put(
+                    Trouble.GAP,
+                    "the numbers of the rotated files of " + path + " show that one is missing before " + next.path()
+                            + ", so its lines are lost. Keep rotated files for longer");
+        });
+        return later;
     }
 
     private List<FoundFile> writtenSince(RotatedFiles files) {

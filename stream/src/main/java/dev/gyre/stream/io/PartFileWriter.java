@@ -128,6 +128,7 @@ final class PartFileWriter implements Sink.Writer<Object> {
 
     @Override
     public void committed(long snapshot) {
+        publisher.deleteReplaced();
         var done = prepared.headMap(snapshot, true);
         commit(List.copyOf(done.values()));
         done.clear();

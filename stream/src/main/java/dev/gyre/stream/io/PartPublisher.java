@@ -1,11 +1,13 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.stream.api.PermanentFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,8 +24,11 @@ import org.slf4j.LoggerFactory;
  *   <li>The covered bytes are copied to {@code <name>.<generation>.copy}.
  *   <li>The original is renamed to {@code <name>.<generation>.replaced}. If several generations try at once, only one
  *       can succeed, and the new name says whose copy counts.
- *   <li>That copy is renamed to the final name, by whichever generation gets there first, and the original is deleted.
+ *   <li>That copy is renamed to the final name, by whichever generation gets there first.
  * </ol>
+ *
+ * <p>The renamed original is kept until a later snapshot is committed. As long as a snapshot with an open file can be restored,
+ * the folder therefore has a trace of that file, and a folder without one has lost it.
  */
 final class PartPublisher {
     private static final Logger log = LoggerFactory.getLogger(PartPublisher.class);
@@ -36,11 +41,50 @@ final class PartPublisher {
     private final PartFileNames names;
     private final long generation;
 
+    /** The originals whose copies this publisher has published. */
+    private final List<Path> replacedOriginals = new ArrayList<>();
+
     PartPublisher(SinkFileSystem disk, Path folder, PartFileNames names, long generation) {
         this.disk = disk;
         this.folder = folder;
         this.names = names;
         this.generation = generation;
+    }
+
+    /**
+     * Checks that the files which were open at the restored snapshot still exist.
+     *
+     * @throws PermanentFailure if one does not, as in an empty volume
+     */
+    void requireOpenFiles(String sink, List<PreparedPart> restored) {
+        for (var part : restored) {
+            if (part.length() != PreparedPart.WHOLE && !hasTrace(folder, part) && !hasTrace(part.folder(), part)) {
+                throw new PermanentFailure(
+                        sink,
+                        "has lost " + part.length() + " bytes of output: the file " + part.name()
+                                + " of its snapshot is not in "
+                                + (part.folder().equals(folder) ? folder : part.folder() + ", nor in " + folder)
+                                + ". Mount that folder again, or copy its hidden files. To continue without them, give the sink a new name and call flow.dropState(\""
+                                + sink + "\")");
+            }
+        }
+    }
+
+    /** Looks in the order of the renames, which an earlier generation may be making. */
+    private boolean hasTrace(Path where, PreparedPart part) {
+        return Files.isDirectory(where)
+                && SinkFileSystem.on(
+                        where,
+                        "listed",
+                        () -> Files.exists(where.resolve(part.name()))
+                                || replaced(where, part).isPresent()
+                                || Files.exists(where.resolve(part.target())));
+    }
+
+    /** Deletes the originals of the copies that have been published so far. Call this when another snapshot is committed. */
+    void deleteReplaced() {
+        replacedOriginals.forEach(file -> SinkFileSystem.change(file, "deleted", () -> disk.delete(file)));
+        replacedOriginals.clear();
     }
 
     void publish(List<PreparedPart> parts) {
@@ -96,7 +140,7 @@ final class PartPublisher {
             disk.forceFolder(folder);
             moveOnce(folder.resolve(replaced.get() + COPY), target);
             disk.forceFolder(folder);
-            disk.delete(folder.resolve(replaced.get() + REPLACED));
+            replacedOriginals.add(folder.resolve(replaced.get() + REPLACED));
         }
     }
 

@@ -98,6 +98,9 @@ final class RollingWriter<T> implements Sink.Writer<T> {
         this.namers = layout.levels().stream().map(FolderLevel::newNamer).toList();
         var restored = new ArrayList<PreparedPart>();
         context.prepared().forEach(committable -> restored.addAll(PreparedPart.parse(committable, folder, names)));
+        if (!environment.isFromSavepoint()) {
+            publisher.requireOpenFiles(environment.name(), restored);
+        }
         publisher.deleteLeftovers(false);
         for (var part : restored) {
             var name = names.pending(generation, worker, 0, finished.size(), environment.clusterId());
@@ -253,6 +256,7 @@ final class RollingWriter<T> implements Sink.Writer<T> {
                 .filter(entry -> entry.getValue() <= snapshot)
                 .map(Map.Entry::getKey)
                 .toList();
+        publisher.deleteReplaced();
         publisher.publish(due);
         due.forEach(finished::remove);
         if (!hasCommitted) {

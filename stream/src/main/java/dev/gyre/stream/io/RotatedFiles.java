@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -241,19 +242,32 @@ final class RotatedFiles {
                 && inTransit.stat().quiet().compareTo(MAX_TRANSIT) < 0) {
             throw new FoundFile.Moving();
         }
+        var later = seriesFrom(file);
+        return withCurrent(later.stream().skip(1).filter(beforeCurrent(seriesOf(file))));
+    }
+
+    /** Returns {@code file} and the later files of its series. */
+    private List<FoundFile> seriesFrom(FoundFile file) {
         // Late writes must not make this file look newer than its successor.
         long time = position.hasTime()
                 ? Math.min(position.file().modified(), file.stat().modified())
                 : file.stat().modified();
         var own =
                 new FoundFile(file.path(), new FileStat(0, 0, time, file.stat().created()));
-        var isInSeries = seriesOf(file);
         var series = names.oldestFirst(rotated.values().stream()
-                .filter(isInSeries)
+                .filter(seriesOf(file))
                 .map(other -> other.equals(file) ? own : other)
                 .toList());
-        var later = series.subList(series.indexOf(own) + 1, series.size());
-        return withCurrent(later.stream().filter(beforeCurrent(isInSeries)));
+        return series.subList(series.indexOf(own), series.size());
+    }
+
+    /** Returns the first file after {@code file} whose number shows that its predecessor is missing. */
+    Optional<FoundFile> afterGap(FoundFile file) {
+        var series = seriesFrom(file);
+        return IntStream.range(1, series.size())
+                .filter(i -> names.hasGap(series.get(i - 1), series.get(i)))
+                .mapToObj(series::get)
+                .findFirst();
     }
 
     /** Returns a test that fails for a file that has been created for the next period, before the link points to it. */
@@ -267,7 +281,8 @@ final class RotatedFiles {
     private Predicate<FoundFile> seriesOf(FoundFile file) {
         var folder = folderOf(file.path());
         var shape = names.shape(file.name());
-        return other -> folderOf(other.path()).equals(folder) && shape.equals(names.shape(other.name()));
+        return other ->
+                RotatedNames.areOfOneSeries(folderOf(other.path()), folder) && shape.equals(names.shape(other.name()));
     }
 
     /** Returns a file that looks like a later one of this log, but that {@link #after} does not return. */

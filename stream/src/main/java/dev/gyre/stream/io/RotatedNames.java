@@ -1,10 +1,14 @@
 package dev.gyre.stream.io;
 
 import java.math.BigInteger;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -27,6 +31,9 @@ final class RotatedNames {
 
     private static final Pattern COUNTER = Pattern.compile("\\D*\\d{1,5}\\D*");
     private static final Pattern SEPARATED_NUMBER = Pattern.compile("[._-]\\d");
+
+    /** The name of a folder for one period, such as {@code 2026-01} or {@code 01-2026}. */
+    private static final Pattern PERIOD = Pattern.compile("[\\d._-]*(19|20)\\d\\d[\\d._-]*");
 
     private final String log;
     private final String stem;
@@ -114,6 +121,41 @@ final class RotatedNames {
      * reopen its log, or a copy, changes modification times.
      */
     List<FoundFile> oldestFirst(List<FoundFile> series) {
+        var byFolder = new TreeMap<Path, List<FoundFile>>();
+        series.forEach(file -> byFolder.computeIfAbsent(RotatedFiles.folderOf(file.path()), absent -> new ArrayList<>())
+                .add(file));
+        var periods = byFolder.values().stream().map(this::oldestFirstInFolder);
+        boolean areNamesInOrder =
+                byFolder.keySet().stream().allMatch(folder -> isDate(String.valueOf(folder.getFileName())));
+        return (areNamesInOrder
+                        ? periods
+                        : periods.sorted(Comparator.comparingLong(
+                                files -> files.getFirst().stat().modified())))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** Returns whether two folders are the same, or are those of two periods of one series. */
+    static boolean areOfOneSeries(Path one, Path other) {
+        var name = String.valueOf(one.getFileName());
+        var otherName = String.valueOf(other.getFileName());
+        return one.equals(other)
+                || (Objects.equals(one.getParent(), other.getParent())
+                        && PERIOD.matcher(name).matches()
+                        && PERIOD.matcher(otherName).matches()
+                        && name.replaceAll("\\d", "0").equals(otherName.replaceAll("\\d", "0")));
+    }
+
+    /** Returns whether the counters of two neighbors in a series show that a file is missing between them. */
+    boolean hasGap(FoundFile one, FoundFile next) {
+        return RotatedFiles.folderOf(one.path()).equals(RotatedFiles.folderOf(next.path()))
+                && COUNTER.matcher(stamp(one)).matches()
+                && COUNTER.matcher(stamp(next)).matches()
+                && numbers(one)[0].subtract(numbers(next)[0]).abs().intValue() > 1
+                && !stamp(one).matches("\\D*(0\\d|\\d{4}).*"); // an hour or a year may have had no lines
+    }
+
+    private List<FoundFile> oldestFirstInFolder(List<FoundFile> series) {
         Comparator<FoundFile> byTime =
                 Comparator.comparingLong(file -> file.stat().modified());
         var ascending = series.stream()

@@ -3,6 +3,7 @@ package dev.gyre.stream.node;
 import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.stream.checkpoint.UnreadableSnapshot;
 import dev.gyre.stream.operator.FailedRecordSkipper;
 import java.util.Objects;
@@ -31,6 +32,7 @@ final class FailureEscalator {
      * modules.
      */
     private static final Set<String> OUTAGE_EXCEPTIONS = Set.of(
+            TransientFailure.class.getName(),
             "java.net.SocketException",
             "java.net.SocketTimeoutException",
             "java.net.http.HttpTimeoutException",

@@ -5,6 +5,7 @@ import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.RawRecord;
+import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.stream.exchange.Numbers;
 import dev.gyre.stream.state.DisplayText;
 import java.util.Optional;
@@ -99,6 +100,7 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
     public static boolean isFatal(Throwable thrown) {
         return (thrown instanceof VirtualMachineError && !(thrown instanceof StackOverflowError))
                 || thrown instanceof StorageException
+                || TransientFailure.isIn(thrown)
                 || PermanentFailure.in(thrown).isPresent();
     }
 

@@ -35,6 +35,11 @@ record PacedSource<T>(String name, Source<T> source, InputPace pace, Consumer<St
     }
 
     @Override
+    public boolean hasUnsavedStart() {
+        return source.hasUnsavedStart();
+    }
+
+    @Override
     public Optional<Duration> listedEvery() {
         return source.listedEvery();
     }

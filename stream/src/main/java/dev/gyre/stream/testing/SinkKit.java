@@ -71,6 +71,10 @@ public final class SinkKit<T> implements AutoCloseable {
     private int inheritedInSnapshot;
 
     private Types types = Types.builtIn();
+
+    /** The number of writers, including those that have failed to open. */
+    private int workerCount;
+
     private long generation;
     private long snapshot;
     private long nowNanos;
@@ -136,6 +140,7 @@ public final class SinkKit<T> implements AutoCloseable {
     }
 
     private void open(int workers) {
+        workerCount = workers;
         generation++;
         writers.clear();
         inherited.clear();
@@ -292,7 +297,7 @@ public final class SinkKit<T> implements AutoCloseable {
 
     /** Crashes as {@link #crash(int)} does, and restarts with the same number of writers. */
     public void crash() {
-        crash(writers.size());
+        crash(workerCount);
     }
 
     /**
@@ -302,7 +307,7 @@ public final class SinkKit<T> implements AutoCloseable {
     public void restart(Sink<T> changed) {
         writers.forEach(Sink.Writer::close);
         sink = changed;
-        open(writers.size());
+        open(workerCount);
         settleWriteAheadWriters();
     }
 
@@ -316,6 +321,7 @@ public final class SinkKit<T> implements AutoCloseable {
         if (workers < 1) {
             throw new IllegalArgumentException("the number of workers must be at least 1, but was " + workers);
         }
+        workerCount = workers;
         while (writers.size() > workers) {
             try (var leaving = writers.removeLast()) {
                 leaving.flush();

@@ -1,10 +1,11 @@
 package dev.gyre.stream.writeahead;
 
+import dev.gyre.stream.api.PermanentFailure;
 import java.util.List;
 
 /**
- * Writes batches exactly once, by continuing from the mark of the writer that prepared them. All methods block, and are
- * called on one thread.
+ * Writes batches exactly once, by continuing from the mark of the writer that prepared them. The methods that write block, and
+ * are called on one thread.
  *
  * <p>The mark after a whole batch is the batch's number. A batch with refused records takes several transactions, and
  * the mark between them has the number in its upper half and the count of finished records in its lower half.
@@ -18,9 +19,16 @@ final class BatchWriter<R> {
     /** The mark of the batch that is being written. */
     private long mark;
 
+    private volatile boolean mayHaveGaps;
+
     BatchWriter(Destination<R> destination, RefusalHandler<R> refusals) {
         this.destination = destination;
         this.refusals = refusals;
+    }
+
+    /** Notes that batches from a connector's earlier format follow, whose numbers need not be consecutive. */
+    void allowGaps() {
+        mayHaveGaps = true;
     }
 
     /** Returns whether a batch of another writer has been written completely, without disturbing that writer. */
@@ -35,6 +43,9 @@ final class BatchWriter<R> {
             return;
         }
         mark = isOwn ? ownMark : destination.takeOver(batch);
+        if (mark != 0 && !mayHaveGaps && order(mark) < order(batch.number() - 1)) {
+            throw lost(batch, batch.number() - 1);
+        }
         while (!covers(mark, batch) && !writeRest(batch)) {
             long expected = mark;
             mark = destination.takeOver(batch);
@@ -42,10 +53,27 @@ final class BatchWriter<R> {
                 throw new IllegalStateException(
                         batch + " was rejected for another mark than " + expected + ", but that is the mark");
             }
+            if (order(mark) < order(expected)) {
+                throw lost(batch, expected);
+            }
         }
         if (isOwn) {
             ownMark = mark;
         }
+    }
+
+    /** Returns a number that rises with the progress that a mark records. */
+    private static long order(long mark) {
+        return mark >>> Integer.SIZE == 0 ? (mark + 1) << Integer.SIZE : mark;
+    }
+
+    private PermanentFailure lost(StoredBatch batch, long confirmed) {
+        return new PermanentFailure(
+                batch.target(),
+                "has lost records that it had confirmed, as after a crash, a failover or the restore of a backup: the mark of writer "
+                        + batch.writer() + " was " + confirmed + ", and is " + mark
+                        + " now. The job no longer has them. Start again from a savepoint that is older than the loss, or accept it by setting that mark to "
+                        + confirmed);
     }
 
     /** Writes the records after the mark. Returns false if another writer has moved the mark meanwhile. */

@@ -192,7 +192,10 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
     }
 
     private List<StoredBatch> read(Object committable) {
-        return StoredBatch.ofCommittable(sink, committable, destination::migrate);
+        return StoredBatch.ofCommittable(sink, committable, element -> {
+            batches.allowGaps();
+            return destination.migrate(element);
+        });
     }
 
     /** Takes on a committable from a savepoint. */

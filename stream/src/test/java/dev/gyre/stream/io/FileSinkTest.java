@@ -327,4 +327,37 @@ class FileSinkTest {
         assertThatThrownBy(() -> lines().rollAfter(Duration.ZERO)).hasMessageContaining("must be positive");
         assertThatThrownBy(() -> lines().maxOpenFiles(0)).hasMessageContaining("must be positive");
     }
+
+    @Test
+    void resumingWithoutTheOpenFilesOfTheSnapshotFailsUntilTheyAreBack() throws IOException {
+        var output = folder.resolve("output");
+        var sink = FileSink.<String>lines(output);
+        try (var kit = SinkKit.of(sink)) {
+            kit.write("a");
+            kit.snapshot();
+            var unmounted = Files.move(output, folder.resolve("unmounted"));
+
+            assertThatThrownBy(kit::crash)
+                    .isInstanceOf(PermanentFailure.class)
+                    .hasMessageContainingAll("has lost 2 bytes", output.toString());
+
+            Files.deleteIfExists(output);
+            Files.move(unmounted, output);
+            kit.restart(sink);
+        }
+        assertThat(files(output).values()).containsExactly(List.of("a"));
+    }
+
+    @Test
+    void fileThatAConsumerTakesBetweenTwoRecoveriesIsNotLost() throws IOException {
+        try (var kit = SinkKit.of(lines())) {
+            kit.write("a");
+            kit.snapshot();
+            kit.crash();
+            Files.delete(folder.resolve(FIRST));
+            kit.crash();
+            kit.snapshot();
+        }
+        assertThat(folder).isEmptyDirectory();
+    }
 }

@@ -83,6 +83,7 @@ class RotationTest {
     }
 
     private Path rotate(String name, String newText) throws IOException {
+        Files.createDirectories(log.resolveSibling(name).getParent());
         var rotated = Files.move(log, log.resolveSibling(name.replace(".gz", "")));
         append(log, newText);
         if (name.endsWith(".gz")) {
@@ -97,7 +98,8 @@ class RotationTest {
         "app.log.10.gz, app.log.9.gz, app.log.8",
         "app-1.log.gz, app-2.log.gz, app-3.log",
         "app.2026-02-28.log, app.2026-03-01.log.gz, app.2026-03-02.log",
-        "app-2026-03-01.9.log.gz, app-2026-03-01.10.log.gz, app-2026-03-02.0.log.gz"
+        "app-2026-03-01.9.log.gz, app-2026-03-01.10.log.gz, app-2026-03-02.0.log.gz",
+        "2026-01/app-01-31-2026-1.log, 2026-02/app-02-01-2026-1.log, 2026-02/app-02-01-2026-2.log"
     })
     void allFilesRotatedBetweenTwoRunsAreReadInOrder(String first, String second, String third) throws IOException {
         run.close();
@@ -280,5 +282,18 @@ class RotationTest {
         append(log, "two\n");
         rotate("app.log.1.gz", "three\n");
         assertThat(run.read()).containsExactly("two", "three");
+    }
+
+    @Test
+    void gapInTheNumbersOfRotatedFilesIsReported() throws IOException {
+        run.close();
+        rotate("app.log.3", "deleted\n");
+        touch(log, 1);
+        Files.delete(rotate("app.log.2", "two\n"));
+        touch(log, 2);
+        rotate("app.log.1", "three\n");
+
+        assertThat(run.read()).containsExactly("two", "three");
+        assertThat(run.warnings).singleElement().asString().contains("one is missing before", "app.log.1");
     }
 }

@@ -32,6 +32,10 @@ final class LineStore {
         return true;
     }
 
+    synchronized void setMarks(long mark) {
+        marks.replaceAll((writer, old) -> mark);
+    }
+
     static boolean isBad(String line) {
         return line.startsWith("bad");
     }

@@ -430,4 +430,35 @@ class WriteAheadWriterTest {
                 .isInstanceOf(PermanentFailure.class)
                 .hasMessageContaining("another kind of sink");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void destinationThatHasLostAConfirmedBatchFailsTheJobUntilTheLossIsAccepted(boolean restarts) {
+        var sink = new LineSink(store, DEFAULTS);
+        try (var kit = SinkKit.of(sink)) {
+            for (var line : List.of("kept", "lost")) {
+                kit.write(line);
+                kit.snapshot();
+            }
+            store.setMarks(1);
+            kit.write("later");
+
+            assertThatThrownBy(() -> {
+                        kit.prepare();
+                        kit.commit();
+                        if (restarts) {
+                            kit.crash();
+                        } else {
+                            kit.tell();
+                        }
+                    })
+                    .isInstanceOf(PermanentFailure.class)
+                    .hasMessageContainingAll("has lost records", "was 2, and is 1 now");
+            assertThat(store.lines()).doesNotContain("later");
+
+            store.setMarks(2);
+            kit.restart(sink);
+        }
+        assertThat(store.lines()).containsOnlyOnce("later");
+    }
 }

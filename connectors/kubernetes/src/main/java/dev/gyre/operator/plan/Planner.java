@@ -258,10 +258,10 @@ public final class Planner {
     /** Waits for an event of a rollout, and gives the rollout up if that is overdue. */
     private Step untilDeadline(JobState job, String event) {
         if (!progress.isOverdue()) {
-return progress.isPastDeadline()
-? new Step.Blocked("RolloutStalled", "An old pod is still terminating. Check it, and its machine")
-: new Step.Wait("Upgrading", "Waiting for " + event);
-}
+            return progress.isPastDeadline()
+                    ? new Step.Blocked("RolloutStalled", "An old pod is still terminating. Check it, and its machine")
+                    : new Step.Wait("Upgrading", "Waiting for " + event);
+        }
         var text = "the rollout has waited more than " + spec.rolloutPolicy().deadlineSeconds() + " s for " + event
                 + job.notices().stream().map(notice -> "; " + notice).collect(joining());
         return progress.canRollBack()

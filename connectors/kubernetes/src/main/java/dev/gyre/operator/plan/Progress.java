@@ -132,15 +132,16 @@ final class Progress {
     }
 
     /**
- * Returns whether the rollout has been at one pod for longer than its deadline. The time until an old pod has gone does not
- * count, because a pod that hangs uses up its grace period, and that says nothing about the new settings.
- */
-boolean isOverdue() {
-return isPastDeadline() && seen.pods().all().stream().noneMatch(pod -> pod.terminating() && !pod.upToDate());
-}
+     * Returns whether the rollout has been at one pod for longer than its deadline. The time until an old pod has gone does not
+     * count, because a pod that hangs uses up its grace period, and that says nothing about the new settings.
+     */
+    boolean isOverdue() {
+        return isPastDeadline() && seen.pods().all().stream().noneMatch(pod -> pod.terminating() && !pod.upToDate());
+    }
 
-/** Returns whether the rollout has been at one pod for longer than its deadline, for whatever reason. */
-boolean isPastDeadline() {
-return seen.now().getEpochSecond() - stage.epochSecond() > seen.spec().rolloutPolicy().deadlineSeconds();
-}
+    /** Returns whether the rollout has been at one pod for longer than its deadline, for whatever reason. */
+    boolean isPastDeadline() {
+        return seen.now().getEpochSecond() - stage.epochSecond()
+                > seen.spec().rolloutPolicy().deadlineSeconds();
+    }
 }
