@@ -1,6 +1,7 @@
 package dev.gyre.rules;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -15,6 +16,8 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -267,7 +270,7 @@ class LayersTest {
                 .resideOutsideOfPackage(JOB_SERVER)
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("java.net..", "com.sun.net.httpserver..", JOB_SERVER)
-                        .and(not(equivalentTo(URISyntaxException.class)))
+                        .and(not(belongToAnyOf(URISyntaxException.class, URLEncoder.class, URLDecoder.class)))
                         .and(not(equivalentTo(URI.class)))) // a value that jobs may keep in their state
                 .check(CLASSES);
     }

@@ -315,7 +315,7 @@ public final class Job {
     Optional<String> missingSavepoint() {
         return whyMissing.map(
                 why -> why + ". Job \"" + name
-                        + "\" needs it until it has a snapshot of its own: correct the path, or remove the call of startingFrom");
+                        + "\" needs it until it has a snapshot of its own: correct the path, or start the job without a savepoint");
     }
 
     /**

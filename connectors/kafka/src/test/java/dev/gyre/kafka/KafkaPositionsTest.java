@@ -266,14 +266,13 @@ class KafkaPositionsTest {
             writeAt(topic, past, "plain");
             var source = topic.source().until(isByTime ? End.at(past.plusSeconds(1)) : End.latest());
 
-            try (var reader = source.open(topic.partition(0).toString(), Optional.empty())) {
-                Eventually.holds(() -> reader.isReady()
-                        && Position.of(topic.partition(0), Optional.of(reader.position())) instanceof Position.At at
-                        && at.end() != Position.NO_END);
-                assertThat(((Position.At) Position.of(topic.partition(0), Optional.of(reader.position()))).end())
-                        .isEqualTo(2);
+            try (var job = CollectingJob.start(source)) {
+                Eventually.holds(() -> job.running().sources().stream()
+                        .anyMatch(status -> status.lagRecords().isPresent()));
+                other.commitTransaction();
+                job.running().awaitComplete();
+                job.awaitExactly("transactional", "plain");
             }
-            other.abortTransaction();
         }
     }
 }

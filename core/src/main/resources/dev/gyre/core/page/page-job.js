@@ -53,7 +53,7 @@ function bottleneck({ stages }) {
   const busiest = stages.slice(index + 1).sort((one, other) => other.busy - one.busy)[0];
   return busiest?.busy >= BACKPRESSURED
     ? `${waiting}. The limit is stage "${busiest.stage}", which is busy ${percent(busiest.busy)} of the time.`
-    : `${waiting}. No later stage is busy, so a sink or a lookup is the limit.`;
+    : `${waiting}. No later stage reports being busy, so a sink, a lookup or a blocked worker is the limit.`;
 }
 
 function showFailures(failures) {

@@ -37,6 +37,9 @@ import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -227,6 +230,7 @@ class JobHandleTest {
         var saved = folder.resolve("saved & kept");
         assertDone(handle.savepoint(saved));
         assertRefused(handle.deleteSavepoint(SnapshotLocation.of(folder)), "is not a savepoint");
+        assertRefused(handle.deleteSavepoint(SnapshotLocation.of(saved.resolve("savepoint.json"))), "but a file");
         assertDone(handle.deleteSavepoint(SnapshotLocation.of(saved)));
         assertThat(folder).isEmptyDirectory();
         assertDone(handle.deleteSavepoint(SnapshotLocation.of(saved)));
@@ -241,6 +245,7 @@ class JobHandleTest {
         if (kind == Kind.LOCAL_JOB || kind == Kind.CLIENT_OF_NODE) {
             isBroken.set(true);
             assertThat(stopped.join().orThrow().failure().orElseThrow()).contains("are broken");
+            assertThat(stopped.join().orThrow().phase()).isEqualTo(JobPhase.SUSPENDED);
             return;
         }
         isInputOver.set(true);
@@ -296,6 +301,20 @@ class JobHandleTest {
         assertThat(new JobCommand(new Console(print, print, false), environment).run("await", "--name", "sums"))
                 .isZero();
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("phase       complete");
+    }
+
+    @Test
+    void serverOfALocalJobRefusesRequestsForAnotherJob() throws Exception {
+        var handle = start(Kind.CLIENT_OF_SERVER);
+        var request = HttpRequest.newBuilder(address.resolve("/job/suspend?job=other"))
+                .POST(HttpRequest.BodyPublishers.noBody());
+
+        try (var client = HttpClient.newHttpClient()) {
+            assertThat(client.send(request.build(), HttpResponse.BodyHandlers.ofString())
+                            .body())
+                    .contains("no job of that name");
+        }
+        assertThat(status(handle).phase()).isEqualTo(JobPhase.RUNNING);
     }
 
     @Test

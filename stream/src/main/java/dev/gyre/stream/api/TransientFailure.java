@@ -4,10 +4,6 @@ package dev.gyre.stream.api;
  * An outage of another system, which says nothing about the record that was being processed. Throw it from a function, a
  * source or a sink, directly or as the cause of another exception.
  *
- * <pre>{@code
- * throw new TransientFailure("the schema registry does not answer", cause);
- * }</pre>
- *
  * <p>It is one of three kinds of failure. An ordinary exception blames its record, which {@code onError} may skip or divert. A
  * {@link PermanentFailure} blames the program or the stored data, and stops the job. This one is never skipped: the job
  * restarts from its last snapshot, up to ten times as often as for an ordinary exception.

@@ -131,6 +131,9 @@ public record SavepointFolder(Path path) {
         if (Files.notExists(path)) {
             return false;
         }
+        if (!Files.isDirectory(path)) {
+            throw new RpcError(ErrorCode.PRECONDITION_FAILED, path + " is not a savepoint, but a file");
+        }
         List<String> names;
         try (var files = Files.list(path)) {
             names = files.map(file -> file.getFileName().toString()).toList();

@@ -158,7 +158,10 @@ final class PendingRequests {
     }
 
     private Optional<String> count(int workers) {
-        if (workers < 1 || workers > state.groups()) {
+        if (workers < 1) {
+            return Optional.of("a job needs at least 1 worker, and cannot run on " + workers);
+        }
+        if (workers > state.groups()) {
             return Optional.of("a job runs on 1 to " + state.groups() + " workers, not on " + workers);
         }
         int available = pool.available().size();

@@ -167,7 +167,7 @@ final class HttpConnection implements Connection {
                         ErrorCode.CRASH,
                         "the connection to " + base + " broke (" + failure.getMessage() + "): " + unknown
                                 + (base.regionMatches(true, 0, "http:", 0, 5)
-                                        ? ". If the server uses TLS, use an https URL"
+                                        ? ". Check that this is the HTTP port. If the server uses TLS, use an https URL"
                                         : ""));
         };
     }

@@ -13,6 +13,9 @@ import java.util.Optional;
  *
  * <pre>{@code
  * JobHandle job = JobClient.connect(uri);
+ * if (job.rescale(4).join() instanceof Answer.Refused refused) {
+ *     System.err.println("not rescaled: " + refused.reason());
+ * }
  * JobStatus last = job.whenStopped().join().orThrow();
  * }</pre>
  *

@@ -2,8 +2,10 @@ package dev.gyre.stream.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Principal;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.loop.LogLimiter;
 import dev.gyre.core.loop.LogText;
 import dev.gyre.core.page.LivePage;
@@ -40,6 +42,7 @@ final class RequestHandler implements HttpHandler {
     private static final Logger log = LoggerFactory.getLogger(RequestHandler.class);
 
     private final MountedJob job;
+    private final String jobName;
     private final CrossSiteGuard guard;
     private final AccessGuard access;
     private final LogLimiter logLimiter;
@@ -54,10 +57,10 @@ final class RequestHandler implements HttpHandler {
      */
     RequestHandler(LocalJob running, CrossSiteGuard guard, AccessGuard access, Duration timeout) {
         this.job = running.mounted();
+        this.jobName = running.job().name();
         this.guard = guard;
         this.access = access;
-        this.logLimiter =
-                new LogLimiter(log, "job \"" + running.job().name() + "\"", "HTTP requests", System::nanoTime);
+        this.logLimiter = new LogLimiter(log, "job \"" + jobName + "\"", "HTTP requests", System::nanoTime);
         this.timeout = timeout;
     }
 
@@ -168,11 +171,18 @@ final class RequestHandler implements HttpHandler {
 
     private RouteReply await(JobRoute route, String ifLate) throws ExecutionException, InterruptedException {
         try {
-            return JobRoutes.serve(route, (name, isAnyEnough) -> new Outcome.Ok<>(job))
-                    .get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return JobRoutes.serve(route, this::named).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             return RouteReply.problem(RouteReply.TIMED_OUT, ifLate);
         }
+    }
+
+    private Outcome<MountedJob> named(String name, boolean isAnyEnough) {
+        return name.isEmpty() || name.equals(jobName) || isAnyEnough
+                ? new Outcome.Ok<>(job)
+                : new Outcome.Failed<>(new RpcError(
+                        ErrorCode.NOT_SUPPORTED,
+                        "this server has no job of that name, but only \"" + jobName + "\": check the address"));
     }
 
     /** Returns the length of the request's body, or {@link Long#MAX_VALUE} if it is not declared. */

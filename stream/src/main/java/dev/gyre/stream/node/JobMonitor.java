@@ -3,11 +3,14 @@ package dev.gyre.stream.node;
 import dev.gyre.core.NodeContext;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.metrics.Recommendation;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 
 /**
  * One node's view of a job's metrics.
@@ -110,6 +113,7 @@ final class JobMonitor {
     private void share() {
         if (sharesBoard && isLeader.getAsBoolean()) {
             board.put(summary());
+            board.checkSilence(state.phase() == JobPhase.RUNNING ? state.workers() : List.of(), node.nowNanos());
         }
     }
 
@@ -169,6 +173,12 @@ final class JobMonitor {
                     || (isLeader.getAsBoolean() && state.alive().contains(id)));
         }
         return fromLeader().orElseGet(board::sum);
+    }
+
+    /** Returns the notices of the sources, and those about blocked workers of this process. A cluster replaces such workers. */
+    List<String> notices() {
+        return Stream.concat(board.silenceNotices().stream(), sources().notices().stream())
+                .toList();
     }
 
     /** Returns the metrics over all workers. A node that is cut off knows only its own worker. */

@@ -485,7 +485,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         // A host that keeps no health does not have it among its problems.
         snapshotWatch.notice().filter(overdue -> !notices.contains(overdue)).ifPresent(notices::add);
         notices.addAll(supervisor.notices());
-        notices.addAll(monitor.sources().notices());
+        notices.addAll(monitor.notices());
         return notices;
     }
 

@@ -133,6 +133,15 @@ public record Measurements(
         return new Measurements(List.of(), times.toList(), counts.toList(), List.of());
     }
 
+    /** Returns these measurements of one worker as they are while its thread is blocked: busy, and without any throughput. */
+    Measurements whileBlocked() {
+        var still = since(this, 1);
+        var busy = workers.stream()
+                .map(each -> new WorkerMetrics(
+                        each.node(), each.uptimeNanos(), each.busyNanos(), each.backpressuredNanos(), 1, 0));
+        return new Measurements(still.partitions, still.stages, still.operators, busy.toList());
+    }
+
     /** Returns these measurements of one worker with the rates since those that it took {@code nanos} earlier. */
     Measurements since(Measurements earlier, long nanos) {
         var interval = new Interval((double) Math.max(1, nanos));

@@ -2,9 +2,11 @@ package dev.gyre.stream.node;
 
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.metrics.JobMetrics;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 /**
@@ -12,11 +14,42 @@ import java.util.function.IntPredicate;
  * board. In a cluster, the leader fills its own from the workers' heartbeats. Thread-safe.
  */
 public final class MetricsBoard {
+    /** A worker that has not reported for this long counts as blocked. */
+    private static final Duration SILENCE = Duration.ofSeconds(5);
+
     private final TreeMap<Integer, MetricsReport> reports = new TreeMap<>();
+
+    /** For each worker that has not reported since, when {@link #checkSilence} first saw its latest report. */
+    private final TreeMap<Integer, Long> seenNanos = new TreeMap<>();
+
+    private final TreeSet<Integer> blocked = new TreeSet<>();
+
     private volatile Optional<JobSummary> summary = Optional.empty();
 
     synchronized void put(int worker, MetricsReport report) {
         reports.put(worker, report.after(reports.getOrDefault(worker, MetricsReport.EMPTY)));
+        seenNanos.remove(worker);
+        blocked.remove(worker);
+    }
+
+    /** Finds the workers that should report and do not. Their last rates are withdrawn, since they would look healthy. */
+    synchronized void checkSilence(List<Integer> running, long nowNanos) {
+        seenNanos.keySet().retainAll(running);
+        blocked.retainAll(running);
+        for (int worker : running) {
+            long silentNanos = nowNanos - seenNanos.computeIfAbsent(worker, absent -> nowNanos);
+            if (silentNanos >= SILENCE.toNanos() && blocked.add(worker)) {
+                reports.computeIfPresent(worker, (same, report) -> report.whileBlocked());
+            }
+        }
+    }
+
+    /** Returns a notice for each blocked worker. */
+    synchronized List<String> silenceNotices() {
+        return blocked.stream()
+                .map(worker -> "worker " + worker + " has not reported for more than " + SILENCE.toSeconds()
+                        + " s: a function, source or sink may be blocking its thread. The log shows where")
+                .toList();
     }
 
     void put(JobSummary latest) {

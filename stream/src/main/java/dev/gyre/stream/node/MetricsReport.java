@@ -95,6 +95,22 @@ public record MetricsReport(
         return withMeasurements(measurements.or(earlier::measurements));
     }
 
+    /** Returns this report of one worker as it is while that worker's thread is blocked. */
+    MetricsReport whileBlocked() {
+        var still = sources.stream()
+                .map(each -> new SourceStatus(
+                        each.source(),
+                        each.partitions(),
+                        each.unreachablePartitions(),
+                        each.records(),
+                        0,
+                        each.lagRecords(),
+                        each.lagBytes(),
+                        each.lagMillis()));
+        return new MetricsReport(
+                still.toList(), warnings, measurements.map(Measurements::whileBlocked), recommendation);
+    }
+
     /** Returns the warnings as notices for the job's status. */
     List<String> notices() {
         return warnings.stream().map(Warning::notice).toList();

@@ -85,7 +85,8 @@ final class NodeHealth {
                 ? Optional.empty()
                 : Optional.of(
                         "node " + node.nodeId() + " knows no leader: it cannot reach a majority of the voters, or has"
-                                + " been removed. Without such a majority the job commits nothing; start the nodes that are down");
+                                + " been removed. Without such a majority the job commits nothing; start the nodes that are down,"
+                                + " and check the logs of those that run but do not answer");
     }
 
     /** Returns the problems of this node that need an operator, such as a stalled disk or an expiring certificate. */

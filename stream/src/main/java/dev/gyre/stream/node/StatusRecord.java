@@ -73,18 +73,19 @@ public record StatusRecord(
         return hasQuorum && (phase == JobPhase.SUSPENDED || phase == JobPhase.COMPLETE || failure.isPresent());
     }
 
-    /** Returns a copy with a notice about a failure, unless it has that notice already. */
+    /** Returns a copy with a notice about a failure. A permanent one makes the other notices obsolete. */
     public StatusRecord withFailure(String notice, boolean isPermanent) {
+        var others = isPermanent ? Stream.<String>empty() : notices.stream();
         return new StatusRecord(
                 request,
-                phase,
+                isPermanent && phase != JobPhase.COMPLETE ? JobPhase.SUSPENDED : phase,
                 generation,
                 version,
                 workers,
                 alive,
                 operation,
                 snapshot,
-                Stream.concat(notices.stream(), Stream.of(notice)).distinct().toList(),
+                Stream.concat(others, Stream.of(notice)).distinct().toList(),
                 sources,
                 desiredWorkers,
                 workerNodes,

@@ -161,7 +161,7 @@ class CoordinatorTest extends Coordinating {
         ask(new Request.CancelRescale("what"));
         assertThat(answers)
                 .containsExactly(
-                        new Answer.Refused("none", "a job runs on 1 to 8 workers, not on 0"),
+                        new Answer.Refused("none", "a job needs at least 1 worker, and cannot run on 0"),
                         new Answer.Refused("more", "cannot rescale to 3 workers, because only 2 are available"),
                         new Answer.Refused("many", "a job runs on 1 to 8 workers, not on 9"),
                         new Answer.Refused("empty", "a job needs at least one worker"),

@@ -5,6 +5,8 @@ import dev.gyre.operator.plan.Observation;
 import dev.gyre.operator.plan.PodState;
 import dev.gyre.operator.security.Access;
 import io.fabric8.kubernetes.api.model.ConfigMap;
+import io.fabric8.kubernetes.api.model.ContainerState;
+import io.fabric8.kubernetes.api.model.ContainerStatus;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodCondition;
@@ -132,7 +134,19 @@ public final class Workload {
                 pod.isMarkedForDeletion(),
                 started,
                 ready,
-                ready ? Duration.ZERO : Duration.between(Instant.parse(since), now));
+                ready ? Duration.ZERO : Duration.between(Instant.parse(since), now),
+                pod.getStatus().getContainerStatuses().stream()
+                        .filter(container -> !ready && container.getName().equals(Manifests.CONTAINER))
+                        .findFirst()
+                        .flatMap(Workload::trouble));
+    }
+
+    private static Optional<String> trouble(ContainerStatus container) {
+        var exit = Optional.ofNullable(container.getState().getTerminated())
+                .or(() -> Optional.ofNullable(container.getLastState()).map(ContainerState::getTerminated));
+        return exit.map(ended -> "has exited with code " + ended.getExitCode())
+                .or(() -> Optional.ofNullable(container.getState().getWaiting())
+                        .map(waiting -> "is waiting: " + waiting.getReason()));
     }
 
     /** Returns one of the pods that were observed. */

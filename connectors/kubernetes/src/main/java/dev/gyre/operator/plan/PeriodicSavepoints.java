@@ -6,7 +6,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes a job's periodic savepoints, and deletes the old ones. They are no steps towards the spec, so the job stays ready
@@ -61,16 +63,38 @@ public final class PeriodicSavepoints {
             }
             history = history.completed(location, schedule);
             record.accept(history);
-
-            for (var old : history.obsolete()) {
-                // The pods check their savepoint whenever they start.
-                var refusal =
-                        old.equals(seen.spec().startFrom()) ? Optional.<String>empty() : store.deleteSavepoint(old);
-                history = refusal.isPresent() ? history.without(old).failed(refusal.get()) : history.without(old);
-                record.accept(history);
-            }
+            deleteObsolete(history, seen.spec().startFrom(), store, record);
         } catch (IOException e) {
             record.accept(history.failed(String.valueOf(e.getMessage())));
         }
+    }
+
+    /**
+     * Deletes what it can. A failure ends the attempts below its prefix only. It is reported only for the current prefix, because
+     * an earlier one may have been a mistake, which no change of the spec can correct any more.
+     */
+    private static void deleteObsolete(
+            SavepointHistory completed, @Nullable String startFrom, Store store, Consumer<SavepointHistory> record) {
+        var history = completed;
+        var current = prefix(completed.kept().getFirst().location());
+        var failing = new TreeSet<String>();
+        for (var old : completed.obsolete()) {
+            if (failing.contains(prefix(old))) {
+                continue;
+            }
+            try {
+                // The pods check their savepoint whenever they start.
+                var refusal = old.equals(startFrom) ? Optional.<String>empty() : store.deleteSavepoint(old);
+                history = refusal.isPresent() ? history.without(old).failed(refusal.get()) : history.without(old);
+            } catch (IOException e) {
+                failing.add(prefix(old));
+                history = prefix(old).equals(current) ? history.failed(String.valueOf(e.getMessage())) : history;
+            }
+            record.accept(history);
+        }
+    }
+
+    private static String prefix(String location) {
+        return location.substring(0, location.lastIndexOf('/') + 1);
     }
 }

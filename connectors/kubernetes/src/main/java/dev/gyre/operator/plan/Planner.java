@@ -263,6 +263,10 @@ public final class Planner {
                     : new Step.Wait("Upgrading", "Waiting for " + event);
         }
         var text = "the rollout has waited more than " + spec.rolloutPolicy().deadlineSeconds() + " s for " + event
+                + pods.all().stream()
+                        .flatMap(pod ->
+                                pod.trouble().map(what -> "; the container of pod " + pod.name() + " " + what).stream())
+                        .collect(joining())
                 + job.notices().stream().map(notice -> "; " + notice).collect(joining());
         return progress.canRollBack()
                 ? new Step.RollBack(text)

@@ -1,6 +1,7 @@
 package dev.gyre.operator.plan;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * One pod of a job.
@@ -9,6 +10,7 @@ import java.time.Duration;
  * @param started whether the job's container is running and the pod is not being deleted
  * @param ready whether, in addition, the node passes its readiness probe
  * @param unreadyFor how long the pod has not been ready; zero if it is ready
+ * @param trouble why the job's container is not running, as Kubernetes reports it
  */
 public record PodState(
         String name,
@@ -17,7 +19,8 @@ public record PodState(
         boolean terminating,
         boolean started,
         boolean ready,
-        Duration unreadyFor) {
+        Duration unreadyFor,
+        Optional<String> trouble) {
     /** Returns the id of the node that runs in the pod with an ordinal. */
     public static String node(int ordinal) {
         return "n" + ordinal;

@@ -82,7 +82,9 @@ public final class Statuses {
         var summary = step instanceof Step.Settled ? trouble.orElse(summarize(step)) : summarize(step);
         status = with(
                 status, READY, step instanceof Step.Settled && trouble.isEmpty(), summary.reason(), summary.message());
-        status = with(status, AVAILABLE, running, phase, job.isPresent() ? "" : seen.silence());
+        var absence = job.map(state -> running ? "" : String.join("; ", state.notices()))
+                .orElseGet(seen::silence);
+        status = with(status, AVAILABLE, running, phase, absence);
         if (step instanceof Step.Blocked) {
             return with(status, DEGRADED, true, summary.reason(), summary.message());
         }

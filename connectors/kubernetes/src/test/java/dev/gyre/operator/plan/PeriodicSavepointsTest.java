@@ -15,6 +15,7 @@ class PeriodicSavepointsTest {
 
     private final World world = new World(3);
     private final Bucket bucket = new Bucket();
+    private String prefix = "";
 
     private static final class Bucket implements PeriodicSavepoints.Store {
         final SortedSet<String> savepoints = new TreeSet<>();
@@ -32,7 +33,7 @@ class PeriodicSavepointsTest {
 
         @Override
         public Optional<String> deleteSavepoint(String location) throws IOException {
-            if (refusesDeletions) {
+            if (refusesDeletions || location.startsWith("mistyped/")) {
                 throw new IOException("access denied");
             }
             savepoints.remove(location);
@@ -43,7 +44,7 @@ class PeriodicSavepointsTest {
     /** Lets minutes pass. Each savepoint is named after its minute, which counts from 1000. */
     private void elapse(int minutes) {
         for (int i = 0; i < minutes; i++) {
-            var location = String.valueOf(1000 + world.now.getEpochSecond() / 60);
+            var location = prefix + (1000 + world.now.getEpochSecond() / 60);
             var seen = world.observe();
             if (PeriodicSavepoints.due(seen).isPresent()) {
                 PeriodicSavepoints.take(seen, location, bucket, history -> world.status = world.status.with(history));
@@ -108,5 +109,20 @@ class PeriodicSavepointsTest {
         assertThat(PeriodicSavepoints.due(world.observe())).isEmpty();
         world.run();
         assertThat(PeriodicSavepoints.due(world.observe())).isPresent();
+    }
+
+    @Test
+    void attemptAtAMistypedLocationDoesNotStopLaterDeletions() {
+        world.schedule = new JobSpec.SavepointSchedule("s3://bucket", HOUR, 1, null);
+        elapse(30);
+        prefix = "mistyped/";
+        bucket.losesReplies = true;
+        elapse(35);
+        prefix = "";
+        bucket.losesReplies = false;
+        elapse(10);
+
+        assertThat(bucket.savepoints).containsExactly("1070", "mistyped/1060");
+        assertThat(world.condition(Statuses.DEGRADED)).startsWith("False");
     }
 }

@@ -127,7 +127,8 @@ final class World {
                     pod.life() == Life.TERMINATING,
                     isStarted(pod) || pod.life() == Life.HUNG,
                     ready,
-                    Duration.between(since, now)));
+                    Duration.between(since, now),
+                    isStarted(pod) ? Optional.empty() : Optional.of("is not running")));
         });
         return new Observation(
                 generation,

@@ -239,7 +239,8 @@ final class Pods {
                         entry.getValue().isTerminating,
                         entry.getValue().isStarted(),
                         entry.getValue().isReady(),
-                        Duration.ofNanos(entry.getValue().isReady() ? 0 : nowNanos() - entry.getValue().readyNanos)));
+                        Duration.ofNanos(entry.getValue().isReady() ? 0 : nowNanos() - entry.getValue().readyNanos),
+                        Optional.empty()));
         return new Observation.Pods(replicas, true, states.toList(), List.copyOf(volumes));
     }
 }
