@@ -38,7 +38,9 @@
     <module>junit</module>
     <module>replica</module>
     <module>connectors/kafka</module>
-    <module>connectors/jdbc</module>
+        <module>connectors/jdbc</module>
+    <module>connectors/postgres</module>
+
     <module>connectors/formats</module>
     <module>connectors/s3</module>
     <module>connectors/rocksdb</module>
@@ -160,6 +162,11 @@
       <dependency>
         <groupId>dev.gyre</groupId>
         <artifactId>gyre-rocksdb</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gyre</groupId>
+        <artifactId>gyre-postgres</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

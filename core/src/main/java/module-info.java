@@ -58,6 +58,7 @@ module dev.gyre.core {
             dev.gyre.stream;
     exports dev.gyre.core.types to
             dev.gyre.formats,
+            dev.gyre.postgres,
             dev.gyre.raft,
             dev.gyre.stream;
 

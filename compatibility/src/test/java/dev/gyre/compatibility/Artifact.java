@@ -9,6 +9,7 @@ import dev.gyre.jdbc.JdbcSink;
 import dev.gyre.junit.SimulationTest;
 import dev.gyre.kafka.KafkaSink;
 import dev.gyre.net.NetNode;
+import dev.gyre.postgres.PostgresSource;
 import dev.gyre.raft.RaftService;
 import dev.gyre.replica.Machine;
 import dev.gyre.rocksdb.RocksDbProvider;
@@ -29,6 +30,7 @@ enum Artifact {
     REPLICA("replica", Machine.class),
     KAFKA("connectors/kafka", KafkaSink.class),
     JDBC("connectors/jdbc", JdbcSink.class),
+    POSTGRES("connectors/postgres", PostgresSource.class),
     FORMATS("connectors/formats", JsonLines.class),
     S3("connectors/s3", S3Buckets.class),
     ROCKSDB("connectors/rocksdb", RocksDbProvider.class),

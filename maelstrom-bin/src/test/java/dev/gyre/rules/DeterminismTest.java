@@ -35,6 +35,7 @@ class DeterminismTest {
         "dev.gyre.rocksdb..", // keeps working files, which the threads of a process share
         "dev.gyre.s3..", // waits for object stores, on the background threads of a node
         "dev.gyre.jdbc..", // waits for databases so that no worker has to
+        "dev.gyre.postgres..", // waits for the log of a database
         "dev.gyre.orders..", // starts servers, and customers who order by the clock
         "dev.gyre.operator", // the reconciler, which passes the time to the pure planner
         "dev.gyre.operator.job..", // waits for the answers of jobs

@@ -23,6 +23,7 @@ final class Project {
             "junit",
             "connectors/kafka",
             "connectors/jdbc",
+            "connectors/postgres",
             "connectors/formats",
             "connectors/s3",
             "connectors/rocksdb",

@@ -159,7 +159,8 @@ public final class PostgresServer implements AutoCloseable {
     private Process begin() throws IOException {
         var guarded = new ArrayList<>(List.of("sh", "-c", GUARD, "sh", folder.toString()));
         guarded.addAll(programs.command("postgres", "-D", data(), "-p", "" + port, "-h", "127.0.0.1"));
-        for (var setting : List.of("unix_socket_directories=", "fsync=off", "full_page_writes=off")) {
+        for (var setting :
+                List.of("unix_socket_directories=", "fsync=off", "full_page_writes=off", "wal_level=logical")) {
             guarded.addAll(List.of("-c", setting));
         }
         long began = System.nanoTime();

@@ -1,0 +1,134 @@
+package dev.gyre.postgres;
+
+import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.connector.BackgroundThread;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.postgresql.replication.LogSequenceNumber;
+import org.postgresql.replication.PGReplicationStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The task of a reader's background thread. It loads the table, follows the log, and reconnects after an outage. */
+record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundThread.Task {
+    private static final Logger log = LoggerFactory.getLogger(ChangeFetcher.class);
+
+    /** The beginnings of the SQLSTATEs that no retry ends: unsupported, data, login, database, syntax or rights, configuration. */
+    private static final List<String> PERMANENT_STATES = List.of("0A", "22", "28", "3D", "42", "55000");
+
+    private static final Duration RETRY = Duration.ofMillis(500);
+    private static final Duration POLL = Duration.ofMillis(5);
+
+    /** The time between two checks of the slot. Each also tells the server that this client is alive. */
+    private static final Duration CHECK = Duration.ofSeconds(1);
+
+    /** The amount of log from which a slot is reported. */
+    private static final long MUCH_LOG_BYTES = 1L << 30;
+
+    @Override
+    public void run(BackgroundThread self) throws InterruptedException {
+        while (!self.isClosed()) {
+            try (var control = capture.connect()) {
+                read(control, self);
+            } catch (SQLException e) {
+                var state = Objects.requireNonNullElse(e.getSQLState(), "");
+                if (PERMANENT_STATES.stream().anyMatch(state::startsWith)) {
+                    throw capture.failure(
+                            "cannot be read through the replication slot " + capture.slot() + ": " + e.getMessage(), e);
+                }
+                log.debug("{} cannot be read", capture, e);
+                feed.flush();
+                feed.status = ReadStatus.UNREACHABLE;
+                feed.warnings = List.of(capture + " cannot be read at the moment: " + e.getMessage());
+                self.pause(RETRY);
+            }
+        }
+    }
+
+    private void read(Connection control, BackgroundThread self) throws SQLException, InterruptedException {
+        var table = CapturedTable.of(control, capture);
+        var slot = new Slot(control, capture);
+        var from = feed.position();
+        if (from.isStart()) {
+            feed.warnings = List.of();
+            slot.create(table);
+            from = new Position(slot.origin(table), slot.range().confirmed(), 0, List.of(), 0);
+        }
+        check(slot, from);
+
+        if (feed.position().isLoading()) {
+            feed.status = ReadStatus.BEHIND;
+            new InitialLoad<>(capture, table, control, feed).run(from, self);
+            feed.flush();
+        }
+        if (!self.isClosed()) {
+            // Closing the connection frees the slot at once. Closing the stream would read the rest of a transaction.
+            try (var replication = capture.connectForReplication()) {
+                follow(
+                        slot,
+                        slot.stream(replication, feed.position().lsn()),
+                        new LogDecoder<>(capture, table, control, feed),
+                        self);
+            }
+        }
+    }
+
+    private void follow(Slot slot, PGReplicationStream stream, LogDecoder<T> decoder, BackgroundThread self)
+            throws SQLException, InterruptedException {
+        // The server would silently begin later if another client had just advanced the slot.
+        check(slot, feed.position());
+        long checkedNanos = System.nanoTime();
+        while (!self.isClosed()) {
+            boolean isDue = System.nanoTime() - checkedNanos >= CHECK.toNanos();
+            if (isDue) {
+                check(slot, feed.position());
+                checkedNanos = System.nanoTime();
+            }
+            confirm(stream, isDue);
+
+            boolean hasRoom = feed.hasRoom();
+            var message = hasRoom ? stream.readPending() : null;
+            if (message != null) {
+                decoder.decode(message);
+                feed.status = ReadStatus.BEHIND;
+                continue;
+            }
+            if (hasRoom) {
+                decoder.sentUpTo(stream.getLastReceiveLSN().asLong());
+                feed.flush();
+                feed.status = feed.position().lsn() >= feed.endLsn ? ReadStatus.CAUGHT_UP : ReadStatus.BEHIND;
+            }
+            self.pause(POLL);
+        }
+        confirm(stream, false);
+    }
+
+    /** Tells the server how far the job has committed, if that is news or if {@code always}. */
+    private void confirm(PGReplicationStream stream, boolean always) throws SQLException {
+        long committed = feed.committedLsn;
+        if (always || committed > stream.getLastFlushedLSN().asLong()) {
+            stream.setFlushedLSN(LogSequenceNumber.valueOf(committed));
+            stream.forceUpdateStatus();
+        }
+    }
+
+    /** Fails unless the slot continues at {@code position}, and updates the lag and the warnings. */
+    private void check(Slot slot, Position position) throws SQLException {
+        var range = slot.rangeFrom(position);
+        var origin = slot.origin(CapturedTable.of(slot.control(), capture));
+        if (!origin.equals(position.origin())) {
+            throw capture.loss(
+                    "its server, its primary key or its publication has changed, or it was created again: the job has read "
+                            + position.origin() + ", and finds " + origin);
+        }
+        long kept = range.end() - range.confirmed();
+        feed.endLsn = range.end();
+        feed.warnings = kept < MUCH_LOG_BYTES
+                ? List.of()
+                : List.of("the replication slot " + capture.slot() + " keeps " + (kept >> 20)
+                        + " MiB of the server's log. It advances only with the job's snapshots");
+    }
+}

@@ -1,0 +1,91 @@
+package dev.gyre.postgres;
+
+import dev.gyre.stream.api.Change;
+import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Source;
+import dev.gyre.stream.connector.BackgroundThread;
+import dev.gyre.stream.connector.ReadAhead;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+
+/** The one partition of a {@link PostgresSource}. It emits what a {@link ChangeFetcher} has read. */
+final class ChangeReader<T> implements Source.Partition<Change<T>> {
+    private static final Polled WAIT = Polled.later(Duration.ofMillis(10));
+
+    private final Feed<T> feed;
+    private final BackgroundThread thread;
+    private Iterator<Step<T>> steps = Collections.emptyIterator();
+    private Position position;
+
+    ChangeReader(Capture<T> capture, Position position, ReadAhead readAhead) {
+        this.position = position;
+        this.feed = new Feed<>(readAhead.newQueue(this::wake), position);
+        this.thread = BackgroundThread.start("postgres-" + capture.slot(), new ChangeFetcher<>(capture, feed));
+    }
+
+    private void wake() {
+        thread.wake();
+    }
+
+    @Override
+    public Polled poll(Output<Change<T>> out, int max) {
+        for (int i = 0; i < max; i++) {
+            if (!steps.hasNext()) {
+                steps = feed.queue.take().orElse(List.of()).iterator();
+            }
+            if (!steps.hasNext()) {
+                thread.check();
+                return WAIT;
+            }
+            position = steps.next().replay(out);
+        }
+        return Polled.MORE;
+    }
+
+    private boolean hasSteps() {
+        return steps.hasNext() || !feed.queue.isEmpty();
+    }
+
+    @Override
+    public boolean isReady() {
+        return hasSteps() || thread.hasFailed();
+    }
+
+    @Override
+    public ReadStatus statusAfterPoll() {
+        return hasSteps() ? ReadStatus.BEHIND : feed.status;
+    }
+
+    /** {@inheritDoc} The bytes of the log are those of all tables. */
+    @Override
+    public Lag inputLag() {
+        return position.isLoading() || feed.endLsn == 0 ? Lag.UNKNOWN : Lag.ofBytes(feed.endLsn - position.lsn());
+    }
+
+    @Override
+    public List<String> partitionWarnings() {
+        return feed.warnings;
+    }
+
+    @Override
+    public Object position() {
+        return position.stored();
+    }
+
+    @Override
+    public void committed(Object stored) {
+        feed.committedLsn = Position.parse(stored).lsn();
+        wake();
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+        feed.queue.close();
+    }
+}

@@ -1,0 +1,79 @@
+package dev.gyre.postgres;
+
+import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.connector.ReadAhead;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The steps of one reader, on their way from its background thread to the worker, and what else the two share. */
+final class Feed<T> {
+    /** An estimate of the heap that the objects of a step need, apart from the text of its values. */
+    private static final int STEP_BYTES = 400;
+
+    /** A batch is passed on at this size, so that the worker does not wait for a large one. */
+    private static final int BATCH_BYTES = 256 << 10;
+
+    final ReadAhead.Queue<List<Step<T>>> queue;
+
+    /** The position of the last committed snapshot, up to which the slot may advance. */
+    volatile long committedLsn;
+
+    /** Where the server's log ended when it was last asked, or 0. */
+    volatile long endLsn;
+
+    volatile ReadStatus status = ReadStatus.BEHIND;
+    volatile List<String> warnings = List.of();
+
+    // Only the background thread uses these.
+    private List<Step<T>> batch = new ArrayList<>();
+    private long batchBytes;
+    private Position position;
+
+    Feed(ReadAhead.Queue<List<Step<T>>> queue, Position position) {
+        this.queue = queue;
+        this.position = position;
+    }
+
+    /** Returns the position after the last step that was added. */
+    Position position() {
+        return position;
+    }
+
+    /**
+     * Adds a step, which {@code outputs} fills.
+     *
+     * @param textBytes the size of the rows in the database's text
+     */
+    void add(Position after, long textBytes, Consumer<Step<T>> outputs) {
+        var step = new Step<T>(after);
+        outputs.accept(step);
+        position = after;
+        batch.add(step);
+        batchBytes += STEP_BYTES + 2 * textBytes;
+        if (batchBytes >= BATCH_BYTES) {
+            flush();
+        }
+    }
+
+    /** Adds a step without outputs, unless the position is the same. */
+    void moveTo(Position after) {
+        if (!after.equals(position)) {
+            add(after, 0, step -> {});
+        }
+    }
+
+    /** Passes the added steps to the worker. */
+    void flush() {
+        if (!batch.isEmpty()) {
+            queue.add(batch, batchBytes);
+            batch = new ArrayList<>();
+            batchBytes = 0;
+        }
+    }
+
+    /** Returns whether a step may be added. */
+    boolean hasRoom() {
+        return !batch.isEmpty() || queue.room() > 0;
+    }
+}

@@ -1,0 +1,113 @@
+package dev.gyre.postgres;
+
+import java.nio.ByteBuffer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Turns the entries of one stream of the log into steps. It leaves out what has been read or loaded before. */
+final class LogDecoder<T> {
+    private final Capture<T> capture;
+    private final CapturedTable table;
+    private final Connection control;
+    private final Feed<T> feed;
+
+    private @Nullable RowBinder<T> binder;
+    private boolean isInTransaction;
+
+    /** The changes of the table in the current transaction so far. */
+    private long changes;
+
+    /** The number of parts of the load that have not seen the current transaction. The later ones have. */
+    private int earlierParts;
+
+    LogDecoder(Capture<T> capture, CapturedTable table, Connection control, Feed<T> feed) {
+        this.capture = capture;
+        this.table = table;
+        this.control = control;
+        this.feed = feed;
+    }
+
+    void decode(ByteBuffer message) throws SQLException {
+        int bytes = message.remaining();
+        switch (LogEntry.parse(message)) {
+            case LogEntry.Begin(int transaction) -> begin(transaction);
+            case LogEntry.Commit(long end) -> {
+                isInTransaction = false;
+                feed.moveTo(feed.position().skipping(0).advancedTo(end));
+            }
+            case LogEntry.Relation(long oid, var columns)
+            when oid == table.oid() -> binder = new RowBinder<>(capture, CapturedTable.of(control, capture), columns);
+            case LogEntry.Row row when row.table() == table.oid() && !isLoaded() -> change(row, bytes);
+            case LogEntry.PartialRow(long oid)
+            when oid == table.oid() && !isLoaded() ->
+                throw capture.loss("rows were changed while it did not have REPLICA IDENTITY FULL");
+            case LogEntry.Truncate(var oids)
+            when oids.contains(table.oid()) && !isLoaded() ->
+                throw capture.loss("it was truncated, and the log does not name the deleted rows; DELETE does");
+            default -> {}
+        }
+    }
+
+    /** Notes that the server has sent everything before {@code lsn}. This lets the slot advance while the table is quiet. */
+    void sentUpTo(long lsn) {
+        if (!isInTransaction) {
+            feed.moveTo(feed.position().advancedTo(lsn));
+        }
+    }
+
+    private void begin(int transaction) {
+        isInTransaction = true;
+        changes = 0;
+        var parts = feed.position().parts();
+        earlierParts = 0;
+        while (earlierParts < parts.size()
+                && !parts.get(earlierParts).snapshot().sees(transaction)) {
+            earlierParts++;
+        }
+    }
+
+    /** Returns whether the whole load has seen the current transaction. */
+    private boolean isLoaded() {
+        return earlierParts == 0 && !feed.position().parts().isEmpty();
+    }
+
+    /** Returns whether the load has seen the current transaction in the part that has {@code key}. */
+    private boolean isLoaded(List<String> key) throws SQLException {
+        var parts = feed.position().parts();
+        if (earlierParts == parts.size()) {
+            return false;
+        }
+        // Only the server knows the order of its types and collations.
+        var both = new ArrayList<>(key);
+        both.addAll(parts.get(earlierParts - 1).lastKey());
+        return Sql.isTrue(Sql.value(
+                control,
+                "SELECT " + table.keyParameters() + " > " + table.keyParameters(),
+                both.toArray(String[]::new)));
+    }
+
+    private void change(LogEntry.Row row, int bytes) throws SQLException {
+        if (++changes <= feed.position().skip()) {
+            return;
+        }
+        var rows = Objects.requireNonNull(binder, "the server has sent a row before its columns");
+        var oldKey = row.before() == null ? null : rows.key(row.before());
+        var newKey = row.after() == null ? null : rows.key(row.after());
+        boolean keepsKey = Objects.equals(oldKey, newKey);
+        var before = oldKey == null || isLoaded(oldKey) ? null : row.before();
+        var after = newKey == null || (keepsKey ? before == null : isLoaded(newKey)) ? null : row.after();
+
+        feed.add(feed.position().skipping(changes), bytes, step -> {
+            if (keepsKey) {
+                rows.convert(before, after, step);
+            } else {
+                rows.convert(before, null, step);
+                rows.convert(null, after, step);
+            }
+        });
+    }
+}

@@ -1,0 +1,53 @@
+package dev.gyre.postgres;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Statements and small queries, whose values are all text. */
+final class Sql {
+    private Sql() {}
+
+    static void run(Connection connection, String sql) throws SQLException {
+        try (var statement = connection.createStatement()) {
+            statement.execute(sql);
+        }
+    }
+
+    /** Returns the rows of a query, with an empty string for a null. */
+    static List<List<String>> rows(Connection connection, String query, String... parameters) throws SQLException {
+        try (var statement = prepare(connection, query, List.of(parameters));
+                var result = statement.executeQuery()) {
+            var rows = new ArrayList<List<String>>();
+            while (result.next()) {
+                var row = new ArrayList<String>();
+                for (int i = 1; i <= result.getMetaData().getColumnCount(); i++) {
+                    row.add(Objects.requireNonNullElse(result.getString(i), ""));
+                }
+                rows.add(row);
+            }
+            return rows;
+        }
+    }
+
+    /** Returns the first value of a query that has a row. */
+    static String value(Connection connection, String query, String... parameters) throws SQLException {
+        return rows(connection, query, parameters).getFirst().getFirst();
+    }
+
+    static boolean isTrue(String value) {
+        return value.equals("t");
+    }
+
+    /** Returns a statement with its parameters, which the caller must close. */
+    static PreparedStatement prepare(Connection connection, String query, List<String> parameters) throws SQLException {
+        var statement = connection.prepareStatement(query);
+        for (int i = 0; i < parameters.size(); i++) {
+            statement.setString(i + 1, parameters.get(i));
+        }
+        return statement;
+    }
+}

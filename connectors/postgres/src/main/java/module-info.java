@@ -1,0 +1,13 @@
+/**
+ * Change capture from PostgreSQL. Records are created by reflection, so a module must open the packages of its records to
+ * this module.
+ */
+@org.jspecify.annotations.NullMarked
+module dev.gyre.postgres {
+    requires transitive dev.gyre.stream;
+    requires java.sql;
+    requires org.postgresql.jdbc;
+    requires org.slf4j;
+
+    exports dev.gyre.postgres;
+}

@@ -1,0 +1,64 @@
+package dev.gyre.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.jdbc.JdbcSink;
+import dev.gyre.stream.Job;
+import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.control.Answer;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.time.Duration;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.postgresql.ds.PGSimpleDataSource;
+
+/** Runs the job of docs/reference/connectors/postgres.md. */
+@Timeout(120)
+class MirrorTest {
+    record Order(long id, String customer, BigDecimal amount) {}
+
+    static Job job(String url, DataSource warehouse) {
+        var changes = PostgresSource.changes(url, "orders", Order.class, "mirror_orders");
+        var rows = JdbcSink.upserts(warehouse, "order_copies", "id", Order::id)
+                .column("customer", Order::customer)
+                .column("amount", Order::amount);
+        return Job.named(
+                "mirror",
+                flow -> flow.types(Order.class)
+                        .source("orders", changes)
+                        .keyBy("id", change -> change.row().id())
+                        .sink("copies", JdbcSink.changes(rows)));
+    }
+
+    @Test
+    void copyEqualsItsOriginalAfterARescaleAndARestart(@TempDir Path folder) throws InterruptedException {
+        try (var database = TestDatabase.create()) {
+            database.run(
+                    "CREATE TABLE orders (id BIGINT PRIMARY KEY, customer TEXT, amount NUMERIC)",
+                    "ALTER TABLE orders REPLICA IDENTITY FULL",
+                    "CREATE TABLE order_copies (LIKE orders INCLUDING ALL)",
+                    "INSERT INTO orders SELECT id, 'c' || id, 1 FROM generate_series(1, 5000) id");
+            var warehouse = new PGSimpleDataSource();
+            warehouse.setUrl(database.url());
+            var settings = LocalJob.Settings.workers(1)
+                    .upTo(2)
+                    .snapshotEvery(Duration.ofMillis(100))
+                    .durableIn(folder);
+
+            for (int run = 1; run <= 2; run++) {
+                try (var running = LocalJob.start(job(database.url(), warehouse), settings)) {
+                    database.run("UPDATE orders SET amount = amount + 1 WHERE id % 2 = 0");
+                    assertThat(running.rescale(3 - run).join()).isInstanceOf(Answer.Done.class);
+                    database.run("UPDATE orders SET id = -id WHERE id % 7 = 0");
+                    TestDatabase.await(() -> database.rows("TABLE orders ORDER BY id")
+                            .equals(database.rows("TABLE order_copies ORDER BY id")));
+                    assertThat(running.failure()).isEmpty();
+                }
+                database.run("DELETE FROM orders WHERE id % 5 = 0");
+            }
+        }
+    }
+}

@@ -1,0 +1,231 @@
+package dev.gyre.postgres;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.gyre.stream.api.Change;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.ReadStatus;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Timeout(120)
+class PostgresSourceTest {
+    record Item(int id, String name) {}
+
+    private static final Change<Item> FIRST = Change.insert(new Item(1, "a"));
+
+    private final TestDatabase database = TestDatabase.create();
+
+    @AfterEach
+    void dropDatabase() {
+        database.close();
+    }
+
+    /** Starts to read a table of items, and returns when its one row is loaded. */
+    private Reading<Item> loaded() {
+        database.createTable("id INT PRIMARY KEY, name TEXT");
+        database.run("INSERT INTO t VALUES (1, 'a')");
+        var reading = new Reading<>(database.source(Item.class));
+        assertThat(reading.until(() -> !reading.position().isLoading())).containsExactly(FIRST);
+        return reading;
+    }
+
+    enum Mood {
+        GLAD
+    }
+
+    @Test
+    void valuesAreTheSameInTheLoadAndInTheLog() {
+        record Values(
+                boolean isOn,
+                double share,
+                BigDecimal price,
+                UUID token,
+                LocalDate day,
+                LocalTime time,
+                LocalDateTime local,
+                Instant at,
+                Duration length,
+                Mood mood,
+                List<String> tags,
+                List<Integer> counts,
+                String json,
+                String bytes,
+                Optional<Long> none) {}
+        database.run(
+                "CREATE TYPE mood AS ENUM ('glad')",
+                "CREATE DOMAIN price AS NUMERIC",
+                "ALTER DATABASE " + database.name() + " SET bytea_output = escape");
+        database.createTable(
+                "id SERIAL PRIMARY KEY, is_on BOOL, share FLOAT8, price price, token UUID, day DATE, time TIME, local TIMESTAMP,"
+                        + " at TIMESTAMPTZ, length INTERVAL, mood mood, tags TEXT[], counts INT[], json JSONB, bytes BYTEA, none BIGINT");
+        var insert = """
+        INSERT INTO t VALUES (DEFAULT, true, 0.1, 12345678901234567.890, '00000000-0000-0001-0000-000000000002',
+            '2026-01-02', '03:04', '2026-01-02 03:04:05.5', '2026-01-02 03:04:05+02', '90 minutes', 'glad',
+            ARRAY['ü', 'a,"b"\\', '', 'NULL'], '{}', '{"a":1}', 'hi', NULL)""";
+        var expected = Change.insert(new Values(
+                true,
+                0.1,
+                new BigDecimal("12345678901234567.890"),
+                new UUID(1, 2),
+                LocalDate.of(2026, 1, 2),
+                LocalTime.of(3, 4),
+                LocalDateTime.parse("2026-01-02T03:04:05.5"),
+                Instant.parse("2026-01-02T01:04:05Z"),
+                Duration.ofMinutes(90),
+                Mood.GLAD,
+                List.of("ü", "a,\"b\"\\", "", "NULL"),
+                List.of(),
+                "{\"a\": 1}",
+                "\\x6869",
+                Optional.empty()));
+        database.run(insert);
+
+        try (var reading = new Reading<>(database.source(Values.class))) {
+            assertThat(reading.next(1)).containsExactly(expected);
+            database.run(insert);
+            assertThat(reading.next(1)).containsExactly(expected);
+        }
+    }
+
+    @Test
+    void largeValueSurvivesUpdatesOfOtherColumnsAndOfTheKey() {
+        try (var reading = loaded()) {
+            var large = "x".repeat(100_000);
+            database.run(
+                    "ALTER TABLE t ALTER name SET STORAGE EXTERNAL",
+                    "UPDATE t SET name = repeat('x', 100000)",
+                    "ALTER TABLE t ADD unread INT",
+                    "UPDATE t SET unread = 1",
+                    "UPDATE t SET id = 2");
+
+            assertThat(reading.next(3))
+                    .containsExactly(
+                            Change.update(FIRST.row(), new Item(1, large)),
+                            Change.delete(new Item(1, large)),
+                            Change.insert(new Item(2, large)));
+        }
+    }
+
+    @Test
+    void changesFromBeforeAColumnWasAddedLackItsValue() {
+        record Wider(int id, Optional<String> note) {}
+        Object position;
+        try (var reading = loaded()) {
+            position = reading.partition().position();
+        }
+        database.run(
+                "INSERT INTO t VALUES (2, 'b')", "ALTER TABLE t ADD note TEXT", "INSERT INTO t VALUES (3, 'c', 'new')");
+
+        try (var reading = new Reading<>(database.source(Wider.class), Optional.of(position))) {
+            assertThat(reading.next(2))
+                    .map(Change::row)
+                    .containsExactly(new Wider(2, Optional.empty()), new Wider(3, Optional.of("new")));
+        }
+    }
+
+    @Test
+    void invalidRowIsRejectedAndAbsentUntilItIsCorrected() {
+        try (var reading = loaded()) {
+            database.run("UPDATE t SET name = NULL", "UPDATE t SET name = 'b'");
+
+            assertThat(reading.next(2)).containsExactly(Change.delete(FIRST.row()), Change.insert(new Item(1, "b")));
+            assertThat(reading.rejections)
+                    .singleElement()
+                    .asString()
+                    .contains("key [1] of table t", "column name is null");
+        }
+    }
+
+    @Test
+    void slotAdvancesOnlyWithCommittedSnapshotsAlsoWhileTheTableIsQuiet() {
+        var confirmed =
+                "SELECT confirmed_flush_lsn - '0/0' FROM pg_replication_slots WHERE database = current_database()";
+        try (var reading = loaded()) {
+            long start = database.number(confirmed);
+            database.run("CREATE TABLE other AS SELECT generate_series(1, 1000)");
+            long end = database.number("SELECT pg_logical_emit_message(true, 'test', '') - '0/0'");
+            TestDatabase.await(() -> reading.partition().inputLag().bytes().orElse(0) >= end - start);
+            assertThat(reading.next(1, end)).isEmpty();
+            assertThat(database.number(confirmed)).isEqualTo(start);
+
+            reading.partition().committed(reading.partition().position());
+            TestDatabase.await(
+                    () -> database.number(confirmed) == reading.position().lsn());
+        }
+    }
+
+    @Test
+    void crashOfTheServerIsReportedAndLosesNothing() throws IOException {
+        try (var reading = loaded()) {
+            database.run("INSERT INTO t VALUES (2, 'b')");
+            assertThat(reading.next(1)).containsExactly(Change.insert(new Item(2, "b")));
+
+            TestDatabase.server().kill();
+            try {
+                reading.until(() -> reading.partition().statusAfterPoll() == ReadStatus.UNREACHABLE);
+                assertThat(reading.partition().partitionWarnings())
+                        .singleElement()
+                        .asString()
+                        .contains("cannot be read at the moment");
+            } finally {
+                TestDatabase.server().restart();
+            }
+            database.run("INSERT INTO t VALUES (3, 'c')");
+
+            assertThat(reading.next(1)).containsExactly(Change.insert(new Item(3, "c")));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        SELECT pg_drop_replication_slot('%s')                                                   | no longer exists
+        SELECT pg_replication_slot_advance('%s', pg_current_wal_flush_lsn())                    | past the job's position
+        TRUNCATE t                                                                              | was truncated
+        ALTER TABLE t REPLICA IDENTITY DEFAULT; DELETE FROM t; ALTER TABLE t REPLICA IDENTITY FULL | rows were changed while
+        ALTER PUBLICATION %1$s DROP TABLE t; DELETE FROM t; ALTER PUBLICATION %1$s ADD TABLE t  | its publication has changed
+        ALTER PUBLICATION %s SET (publish = 'insert')                                           | publishes less
+        ALTER TABLE t DROP name                                                                 | no column for Item.name
+        """)
+    void whatWouldLoseChangesFailsTheJobByName(String statements, String reason) {
+        try (var reading = loaded()) {
+            reading.restart(() -> {
+                database.awaitFreeSlot();
+                database.run("INSERT INTO t VALUES (2, 'b')", statements.formatted(database.name()));
+            });
+
+            assertThatThrownBy(() -> reading.next(2))
+                    .isInstanceOf(PermanentFailure.class)
+                    .hasMessageContaining(reason);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        DROP TABLE t                           | does not exist
+        ALTER TABLE t REPLICA IDENTITY DEFAULT | Run ALTER TABLE public.t REPLICA IDENTITY FULL
+        ALTER TABLE t DROP CONSTRAINT t_pkey   | needs a primary key
+        ALTER TABLE t SET UNLOGGED             | Only the changes of an ordinary table
+        ALTER TABLE t ALTER id TYPE BIGINT     | id of type int8, whose values do not fit Item.id
+        """)
+    void unfitTableIsRefusedAtTheStart(String statement, String reason) {
+        database.createTable("id INT PRIMARY KEY, name TEXT");
+        database.run(statement);
+
+        assertThatThrownBy(database.source(Item.class)::checkInputAtStart).hasMessageContaining(reason);
+    }
+}

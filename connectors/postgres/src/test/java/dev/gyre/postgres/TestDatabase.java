@@ -1,0 +1,95 @@
+package dev.gyre.postgres;
+
+import dev.gyre.jdbc.testing.PostgresServer;
+import dev.gyre.testsupport.Program;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+
+/** A database of one test, on a shared server. Its slot has its name, and is dropped with it. */
+record TestDatabase(String name) implements AutoCloseable {
+    private static final AtomicInteger COUNT = new AtomicInteger();
+    private static @Nullable PostgresServer shared;
+
+    /** Returns the shared server, or skips the test if PostgreSQL is not installed. */
+    static synchronized PostgresServer server() {
+        Program.POSTGRES.assumeInstalled();
+        try {
+            var server = shared == null ? PostgresServer.start() : shared;
+            shared = server;
+            return server;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    static TestDatabase create() {
+        var database = new TestDatabase("test" + COUNT.incrementAndGet());
+        new TestDatabase("postgres").run("CREATE DATABASE " + database.name);
+        return database;
+    }
+
+    String url() {
+        return server().url(name, "gyre");
+    }
+
+    /** Creates the table {@code t}, ready to be captured. */
+    void createTable(String columns) {
+        run("CREATE TABLE t (" + columns + "); ALTER TABLE t REPLICA IDENTITY FULL");
+    }
+
+    <T> PostgresSource<T> source(Class<T> type) {
+        return PostgresSource.changes(url(), "t", type, name);
+    }
+
+    /** Runs statements, each in a transaction of its own. */
+    void run(String... statements) {
+        try (var connection = DriverManager.getConnection(url())) {
+            for (var statement : statements) {
+                Sql.run(connection, statement);
+            }
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    List<List<String>> rows(String query) {
+        try (var connection = DriverManager.getConnection(url())) {
+            return Sql.rows(connection, query);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    long number(String query) {
+        return Long.parseLong(rows(query).getFirst().getFirst());
+    }
+
+    /** Waits until no reader uses the slot. */
+    void awaitFreeSlot() {
+        await(() -> number("SELECT count(*) FROM pg_replication_slots WHERE active AND database = current_database()")
+                == 0);
+    }
+
+    static void await(Callable<Boolean> condition) {
+        Awaitility.await()
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(5))
+                .atMost(Duration.ofSeconds(60))
+                .until(condition);
+    }
+
+    @Override
+    public void close() {
+        awaitFreeSlot();
+        new TestDatabase("postgres").run("DROP DATABASE " + name + " WITH (FORCE)");
+    }
+}
