@@ -615,8 +615,12 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
-              <gyre.effort>${gyre.effort}</gyre.effort>
+                            <gyre.effort>${gyre.effort}</gyre.effort>
             </systemPropertyVariables>
+            <environmentVariables>
+              <!-- The AWS SDK would ask the instance metadata service for a missing region or credentials. -->
+              <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            </environmentVariables>
           </configuration>
         </plugin>
       </plugins>

@@ -150,14 +150,6 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <environmentVariables>
-            <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
-          </environmentVariables>
-        </configuration>
-      </plugin>
       <!-- The class path of MakeRelease. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

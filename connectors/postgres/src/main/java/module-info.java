@@ -8,6 +8,7 @@ module dev.gyre.postgres {
     requires java.sql;
     requires org.postgresql.jdbc;
     requires org.slf4j;
+    requires static org.checkerframework.checker.qual;
 
     exports dev.gyre.postgres;
 }

@@ -287,17 +287,17 @@ public final class JobRoutes {
 
         var text = query.value(given.getFirst()).orElseThrow();
         var but = ", but was " + quote(text) + "; " + RESCALE_USAGE;
-        switch (given.getFirst()) {
+        return switch (given.getFirst()) {
             case "workers" -> {
                 int count = QueryParameters.number(
                         text, 1, "POST /rescale: workers must be an integer of at least 1" + but);
-                return ask(id -> new Request.RescaleTo(id, count));
+                yield ask(id -> new Request.RescaleTo(id, count));
             }
             case "onto" -> {
                 var workers = QueryParameters.numbers(
                         text,
                         "POST /rescale: onto must be a comma-separated list of distinct worker numbers from 0" + but);
-                return ask(id -> new Request.RescaleOnto(id, workers));
+                yield ask(id -> new Request.RescaleOnto(id, workers));
             }
             default -> {
                 var nodes = List.of(text.split(",", -1));
@@ -305,11 +305,11 @@ public final class JobRoutes {
                     throw new BadRequest("POST /rescale: nodes must be a comma-separated list such as n0,n2, but was "
                             + quote(text));
                 }
-                return Call.of(
+                yield Call.of(
                         new JobControl.RescaleOnto(nodes),
                         job -> reply(job.handle().rescaleOnto(nodes)));
             }
-        }
+        };
     }
 
     private static Call savepoint(QueryParameters query) throws BadRequest {

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 
 /** An object store with one bucket, for objects that are small enough to be written at once. */
 final class MemoryStore {
-    static final String BUCKET = "s3://bucket";
+    static final String BUCKET = "s3://simulated";
 
     boolean isDown;
 

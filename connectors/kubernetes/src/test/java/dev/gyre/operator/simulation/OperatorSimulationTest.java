@@ -143,7 +143,7 @@ class OperatorSimulationTest {
                 case 0, 1, 2, 3, 4 -> image = IMAGES.get(random.nextInt(IMAGES.size()));
                 case 5, 6 -> replicas = 1 + random.nextInt(Pods.MAX);
                 case 7 -> suspends = !suspends;
-                case 8 -> snapshots = new JobSpec.Snapshots("s3://mistyped/a", "good");
+                case 8 -> snapshots = new JobSpec.Snapshots(MemoryStore.BUCKET + "-mistyped/a", "good");
                 case 9 -> snapshots = new JobSpec.Snapshots(BUCKET.location(), Images.BAD_CREDENTIALS);
                 case 10 ->
                     snapshots = random.nextBoolean() ? null : new JobSpec.Snapshots(MemoryStore.BUCKET + "/b", "good");
