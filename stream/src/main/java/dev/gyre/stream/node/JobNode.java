@@ -70,6 +70,9 @@ import org.slf4j.LoggerFactory;
 public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private static final Logger log = LoggerFactory.getLogger(JobNode.class);
 
+    /** The time between two attempts to pass on the leadership, during each of which the job decides nothing. */
+    private static final Duration HAND_OVER_PAUSE = Duration.ofSeconds(5);
+
     /** The number of ticks per heartbeat timeout. */
     private static final int TICKS_PER_TIMEOUT = 16;
 
@@ -100,6 +103,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final SnapshotWatch snapshotWatch;
     private final StopWaiters stopWaiters;
     private Optional<String> leader = Optional.empty();
+    private long handOverAtNanos;
     private boolean isReadPending;
     private boolean isRefused;
     private boolean isRetryScheduled;
@@ -190,6 +194,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 () -> coordinate(new ControlInput.Tick()),
                 settings.watcher()::failed);
         coordinator.passThrough(stores.gate());
+        this.handOverAtNanos = node.nowNanos();
         this.parts = new SnapshotParts(stores, this::workerId);
         this.partChecks = new PartChecks(parts, stores::isInBucket, node::nowNanos);
         this.savepoints = new SavepointWriter(numbered, state, stores, settings.startsTogether(), this::ask);
@@ -314,6 +319,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 stopWaiters.update(node.nowNanos());
                 if (!settings.startsTogether()) {
                     drains.repeat(leaderWatch.hasQuorum());
+                    handOverIfOutdated();
                     health.update();
                 }
                 coordinate(new ControlInput.Tick());
@@ -713,6 +719,32 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             coordinator.setNodes(
                     node.nodeIds(), raft.status().core().membership().all());
         }
+    }
+
+    /**
+     * Passes the leadership to a node with the job's program, if this one has another and cannot update the job's bucket. Only
+     * the nodes of a new program may have the credentials for its bucket.
+     */
+    private void handOverIfOutdated() {
+        if (!isLeader()
+                || stores.gate().notice().isEmpty()
+                || state.hasCurrentProgram(workerId())
+                || node.nowNanos() - handOverAtNanos < 0) {
+            return;
+        }
+        handOverAtNanos = node.nowNanos() + HAND_OVER_PAUSE.toNanos();
+        state.alive().stream()
+                .filter(state::hasCurrentProgram)
+                .map(this::nameOf)
+                .filter(raft.liveMembers()::contains)
+                .filter(raft.status().core().membership()::isVoter)
+                .findFirst()
+                .ifPresent(successor -> raft.transferLeadership(successor)
+                        .whenDone(outcome -> log.info(
+                                "{}: passing the leadership to {}, which runs the job's program: {}",
+                                node.nodeId(),
+                                successor,
+                                outcome)));
     }
 
     private void reconcileMembers() {

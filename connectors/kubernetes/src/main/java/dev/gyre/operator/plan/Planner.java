@@ -34,7 +34,13 @@ public final class Planner {
     private final Observation.Pods pods;
     private final Progress progress;
 
-    /** The nodes that the spec asks for. */
+    /**
+     * The size that the spec asks for, except that a job grows only after it has moved to its first bucket. A new node with a
+     * bucket gets no replica of the snapshots on the volumes, and so could not read the last one.
+     */
+    private final int replicas;
+
+    /** The nodes of a job of that size. */
     private final List<String> wanted;
 
     private Planner(Observation seen) {
@@ -42,7 +48,15 @@ public final class Planner {
         spec = seen.spec();
         pods = seen.pods();
         progress = new Progress(seen);
-        wanted = IntStream.range(0, spec.replicas()).mapToObj(PodState::node).toList();
+        replicas = progress.entersBucket() ? Math.clamp(presentSize(seen), 1, spec.replicas()) : spec.replicas();
+        wanted = IntStream.range(0, replicas).mapToObj(PodState::node).toList();
+    }
+
+    private static int presentSize(Observation seen) {
+        return seen.job()
+                .map(job -> job.members().size())
+                .orElseGet(() ->
+                        Math.max(seen.pods().replicas(), seen.pods().volumes().size()));
     }
 
     /** Returns the next step. */
@@ -62,8 +76,8 @@ public final class Planner {
         if (spec.suspend() && isNew && pods.replicas() == 0 && pods.volumes().isEmpty()) {
             return new Step.Settled("Suspended", "The job is suspended, and gets its pods when it is resumed");
         }
-        int needed = Math.max(
-                spec.replicas(), pods.volumes().isEmpty() ? 0 : pods.volumes().getLast() + 1);
+        int needed =
+                Math.max(replicas, pods.volumes().isEmpty() ? 0 : pods.volumes().getLast() + 1);
         if (pods.replicas() < needed) {
             return new Step.ScalePods(pods.replicas(), needed);
         }
@@ -91,7 +105,10 @@ public final class Planner {
     }
 
     private Step withLeader(JobState job) {
-        return suspend(job)
+        // A rescale that the pods cannot finish would hold up all other steps, among them the one that corrects the
+        // pods.
+        return (job.rescaling() && job.stall().isPresent() && !isSavepointDue() ? roll(job) : Optional.<Step>empty())
+                .or(() -> suspend(job))
                 .or(() -> savepoint(job))
                 .or(() -> shrink(job))
                 .or(() -> deleteVolume(job))
@@ -119,15 +136,17 @@ public final class Planner {
      * rollout that gives the pods their first bucket.
      */
     private Optional<Step> savepoint(JobState job) {
+        return Optional.ofNullable(spec.savepoint())
+                .filter(request -> isSavepointDue() && job.phase() != Phase.STARTING)
+                .map(request -> afterRescale(job, new Step.TakeSavepoint(request)));
+    }
+
+    private boolean isSavepointDue() {
         var request = spec.savepoint();
         var last = seen.status().savepoint();
-        if (request == null
-                || job.phase() == Phase.STARTING
-                || progress.awaitsBucket()
-                || (last != null && last.name().equals(request.name()))) {
-            return Optional.empty();
-        }
-        return Optional.of(afterRescale(job, new Step.TakeSavepoint(request)));
+        return request != null
+                && !progress.awaitsBucket()
+                && (last == null || !last.name().equals(request.name()));
     }
 
     private Optional<Step> shrink(JobState job) {
@@ -142,7 +161,7 @@ public final class Planner {
         var leaving =
                 job.members().stream().filter(node -> !wanted.contains(node)).max(BY_ORDINAL);
         if (leaving.isEmpty()) {
-            return when(pods.replicas() > spec.replicas(), new Step.ScalePods(pods.replicas(), spec.replicas()));
+            return when(pods.replicas() > replicas, new Step.ScalePods(pods.replicas(), replicas));
         }
         if (job.phase() != Phase.RUNNING
                 || (wanted.containsAll(job.workers()) && job.desiredWorkers() <= wanted.size())) {
@@ -153,8 +172,8 @@ public final class Planner {
                 .map(PodState::node)
                 .filter(node -> !job.otherProgram().contains(node))
                 .toList();
-        // If no pod that stays can take the work, a later rule replaces one or waits for it.
-        return when(!staying.isEmpty(), afterRescale(job, new Step.RescaleOnto(staying)));
+        // If no pod that stays can take the work, or the job is stuck, a later rule replaces one or waits for it.
+        return when(!staying.isEmpty() && job.stall().isEmpty(), afterRescale(job, new Step.RescaleOnto(staying)));
     }
 
     private Optional<Step> deleteVolume(JobState job) {
@@ -182,7 +201,7 @@ public final class Planner {
     }
 
     private Optional<Step> addPods() {
-        return when(pods.replicas() < spec.replicas(), new Step.ScalePods(pods.replicas(), spec.replicas()));
+        return when(pods.replicas() < replicas, new Step.ScalePods(pods.replicas(), replicas));
     }
 
     private Optional<Step> addMembers(JobState job) {
@@ -207,18 +226,31 @@ public final class Planner {
                     "No pod is replaced, because the savepoint " + last.name()
                             + " has failed. Request another one, or remove spec.savepoint"));
         }
-        var pending = missing(pod -> outdated.contains(pod) || isAvailable(pod, job));
-        if (!pending.isEmpty()) {
-            return Optional.of(untilDeadline(job, pending + " to become ready"));
+        if (progress.entersBucket()
+                && outdated.stream()
+                        .anyMatch(pod -> pod.started()
+                                && !pod.ready()
+                                && pod.unreadyFor().compareTo(PATIENCE) < 0)) {
+            // A node that has just joined gets its replica of the snapshots only while it has no bucket.
+            return Optional.of(new Step.Wait("Upgrading", "Waiting for the pods that are starting"));
         }
+        var pending = missing(pod -> outdated.contains(pod) || isAvailable(pod, job));
         var next = outdated.reversed().stream()
                 .filter(pod -> !isAvailable(pod, job))
                 .findFirst()
                 .orElse(outdated.getLast());
+        // New pods that vote may be waiting for a broken old one, whose volume has the snapshot that they must check.
+        boolean mayBeCause = next.unreadyFor().compareTo(PATIENCE) >= 0
+                && missing(pod -> outdated.contains(pod)
+                                || (pod.started() && job.alive().contains(pod.node())))
+                        .isEmpty();
+        if (!pending.isEmpty() && !mayBeCause) {
+            return Optional.of(untilDeadline(job, pending + " to become ready"));
+        }
         boolean hasMuchToLose =
                 job.isActive() && isAvailable(next, job) && progress.isOnTrial() && progress.hasJobCommitted();
         return (hasMuchToLose ? awaitTrial(job) : Optional.<Step>empty())
-                .or(() -> Optional.of(afterRescale(job, replace(next))));
+                .or(() -> Optional.of(job.stall().isPresent() ? replace(next) : afterRescale(job, replace(next))));
     }
 
     /**
@@ -298,12 +330,12 @@ public final class Planner {
                 .count();
         if (job.phase() == Phase.RUNNING && late.compareTo(PATIENCE) >= 0) {
             var advice = seen.advice()
-                    .filter(fewer -> fewer.replicas() < Math.min(job.workers().size(), spec.replicas()));
+                    .filter(fewer -> fewer.replicas() < Math.min(job.workers().size(), replicas));
             if (advice.isPresent()) {
                 return advice.map(Step.Autoscale::new);
             }
-            if (job.desiredWorkers() < Math.min(usable, spec.replicas())) {
-                return Optional.of(afterRescale(job, new Step.Rescale(Math.min(usable, spec.replicas()))));
+            if (job.desiredWorkers() < Math.min(usable, replicas)) {
+                return Optional.of(afterRescale(job, new Step.Rescale(Math.min(usable, replicas))));
             }
         }
         if (progress.canRollBack()) {
@@ -341,8 +373,12 @@ public final class Planner {
         if (job.phase() == Phase.RUNNING && !job.otherProgram().isEmpty()) {
             return Optional.of(untilDeadline(job, "the job to switch to the new program"));
         }
-        if (job.desiredWorkers() != spec.replicas()) {
-            return Optional.of(afterRescale(job, new Step.Rescale(spec.replicas())));
+        if (job.desiredWorkers() != replicas) {
+            // New nodes may be unable to read the last snapshot, and rescales that keep failing would prevent the next.
+            return (job.stall().isPresent() && job.phase() == Phase.RUNNING
+                            ? awaitSnapshot(job)
+                            : Optional.<Step>empty())
+                    .or(() -> Optional.of(afterRescale(job, new Step.Rescale(replicas))));
         }
         if (job.phase() == Phase.STARTING && progress.canRollBack()) {
             return Optional.of(untilDeadline(job, "the job to start"));
@@ -350,8 +386,8 @@ public final class Planner {
         return when(
                 job.phase() == Phase.STARTING
                         || job.rescaling()
-                        || job.workers().size() != spec.replicas(),
-                new Step.Wait("WaitingForWorkers", "Waiting for the job to run on " + spec.replicas() + " workers"));
+                        || job.workers().size() != replicas,
+                new Step.Wait("WaitingForWorkers", "Waiting for the job to run on " + replicas + " workers"));
     }
 
     private Optional<Step> autoscale(JobState job) {
@@ -366,8 +402,7 @@ public final class Planner {
             case COMPLETE -> new Step.Settled("Complete", "The job has processed all of its input");
             case STARTING, RUNNING ->
                 new Step.Settled(
-                        "UpToDate",
-                        "The job runs " + progress.settings().image() + " on " + spec.replicas() + " workers");
+                        "UpToDate", "The job runs " + progress.settings().image() + " on " + replicas + " workers");
         };
     }
 

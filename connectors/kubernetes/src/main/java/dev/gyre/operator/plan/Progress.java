@@ -101,6 +101,12 @@ final class Progress {
         return stable != null && stable.snapshots() != null && settings.snapshots() == null;
     }
 
+    /** Returns whether the settings have a bucket, and the job has yet to commit a snapshot in one with all pods. */
+    boolean entersBucket() {
+        var stable = record().stable();
+        return stable != null && stable.snapshots() == null && settings.snapshots() != null;
+    }
+
     /** Returns whether some pods may lack the endpoint and the credentials of any bucket. */
     boolean awaitsBucket() {
         var stable = last.stable();
