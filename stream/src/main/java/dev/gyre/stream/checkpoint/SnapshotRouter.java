@@ -195,6 +195,14 @@ public final class SnapshotRouter implements SnapshotStore {
                 deleteFilesIfUnused(left, retired);
             }
         }
+        dissolveUnusedReplica();
+    }
+
+    /**
+     * Deletes this node's replica of the job's own storage if no snapshot is there any more. Call this also when the node has
+     * caught up: it may have missed the move, and would then wait for a group that the others have left.
+     */
+    public void dissolveUnusedReplica() {
         boolean isReplicaUnused = state.committed().size() == 1
                 && !LocationFact.of(state.snapshotProgram()).equals(OWN_STORAGE)
                 && !LocationFact.of(state.runningProgram()).equals(OWN_STORAGE);

@@ -696,6 +696,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 isRefused = !settings.watcher().mayBegin(state.lastCommitted(), state.savepoint());
                 if (!isRefused) {
                     initialSavepoint.caughtUp();
+                    stores.dissolveUnusedReplica();
                     supervisor.begin();
                 }
             }

@@ -176,11 +176,16 @@ public final class Planner {
         return when(!staying.isEmpty() && job.stall().isEmpty(), afterRescale(job, new Step.RescaleOnto(staying)));
     }
 
+    /** Spares the volume of a pod that is not terminating, because a quick scale-up would keep that pod. */
     private Optional<Step> deleteVolume(JobState job) {
         return pods.volumes().stream()
                 .filter(ordinal -> ordinal >= pods.replicas() && !job.members().contains(PodState.node(ordinal)))
                 .findFirst()
-                .map(Step.DeleteVolume::new);
+                .map(ordinal -> pods.all().stream().anyMatch(pod -> pod.ordinal() == ordinal && !pod.terminating())
+                        ? new Step.Wait(
+                                "ScalingDown",
+                                "Waiting for the StatefulSet to remove the pod of " + PodState.node(ordinal))
+                        : new Step.DeleteVolume(ordinal));
     }
 
     /** A refusal at an outdated pod concerns a program that the spec no longer has, and the rollout replaces it. */

@@ -32,7 +32,9 @@ class OperatorSimulationTest {
 
     @Test
     void jobRunsAgainWithExactOutputAfterAnyMistakes() {
-        Seeds.of(1, 5_000).pinned(48, 266, 351, 373, 843, 869, 1372, 1774).forEach(OperatorSimulationTest::play);
+        Seeds.of(1, 5_000)
+                .pinned(48, 266, 351, 373, 843, 869, 907, 1372, 1774, 2468)
+                .forEach(OperatorSimulationTest::play);
     }
 
     private static void play(long seed) {
