@@ -72,10 +72,11 @@ record TestDatabase(String name) implements AutoCloseable {
         return Long.parseLong(rows(query).getFirst().getFirst());
     }
 
-    /** Waits until no reader uses the slot. */
+    /** Waits until the closed readers have disconnected. One that is still connected may be about to take the slot. */
     void awaitFreeSlot() {
-        await(() -> number("SELECT count(*) FROM pg_replication_slots WHERE active AND database = current_database()")
-                == 0);
+        await(() -> number("""
+        SELECT (SELECT count(*) FROM pg_replication_slots WHERE active AND database = current_database()) + count(*)
+        FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'gyre %'""") == 0);
     }
 
     static void await(Callable<Boolean> condition) {

@@ -737,7 +737,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         state.alive().stream()
                 .filter(state::hasCurrentProgram)
                 .map(this::nameOf)
-                .filter(raft.liveMembers()::contains)
+                .filter(id -> raft.liveMembers().contains(id))
                 .filter(raft.status().core().membership()::isVoter)
                 .findFirst()
                 .ifPresent(successor -> raft.transferLeadership(successor)
