@@ -106,7 +106,7 @@ record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundT
         confirm(stream, false);
     }
 
-    /** Tells the server how far the job has committed, if that is news or if {@code always}. */
+    /** Sends the committed position to the server if it has advanced, or if {@code always} is true. */
     private void confirm(PGReplicationStream stream, boolean always) throws SQLException {
         long committed = feed.committedLsn;
         if (always || committed > stream.getLastFlushedLSN().asLong()) {

@@ -115,7 +115,7 @@ record Slot(Connection control, Capture<?> capture) {
         return range;
     }
 
-    /** Starts the changes of the transactions that commit from {@code lsn} on. The slot advances only when it is told to. */
+    /** Opens a stream of the transactions that commit from {@code lsn} on. The caller must confirm positions. */
     PGReplicationStream stream(Connection replication, long lsn) throws SQLException {
         return replication
                 .unwrap(PGConnection.class)

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What one row of the load or one entry of the log gives. No snapshot of the job can fall between its outputs. */
+/** The outputs of one loaded row or one log entry. They are emitted together, between two snapshots. */
 final class Step<T> {
     private final List<Consumer<Output<Change<T>>>> outputs = new ArrayList<>(2);
     private final Position after;
