@@ -38,10 +38,11 @@
     <module>junit</module>
     <module>replica</module>
     <module>connectors/kafka</module>
-        <module>connectors/jdbc</module>
+    <module>connectors/jdbc</module>
     <module>connectors/postgres</module>
-
     <module>connectors/formats</module>
+    <module>connectors/parquet</module>
+    <module>connectors/registry</module>
     <module>connectors/s3</module>
     <module>connectors/rocksdb</module>
     <module>connectors/flink</module>
@@ -167,6 +168,16 @@
       <dependency>
         <groupId>dev.gyre</groupId>
         <artifactId>gyre-postgres</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gyre</groupId>
+        <artifactId>gyre-parquet</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gyre</groupId>
+        <artifactId>gyre-registry</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -615,7 +626,7 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
-                            <gyre.effort>${gyre.effort}</gyre.effort>
+              <gyre.effort>${gyre.effort}</gyre.effort>
             </systemPropertyVariables>
             <environmentVariables>
               <!-- The AWS SDK would ask the instance metadata service for a missing region or credentials. -->

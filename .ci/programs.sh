@@ -68,5 +68,9 @@ provide_test_programs() {
     unpacked logrotate logrotate
     unpacked pgbouncer pgbouncer
     unpacked promtool prometheus
-    from_conda minio minio-server
+    from_conda 'minio duckdb' minio-server duckdb-cli
+    if ! command -v apicurio-registry >/dev/null; then
+        .ci/registry "$tools/registry"
+        PATH=$PATH:$tools/registry
+    fi
 }

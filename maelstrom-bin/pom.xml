@@ -112,19 +112,6 @@
         </dependency>
         <dependency>
           <groupId>dev.gyre</groupId>
-          <artifactId>gyre-postgres</artifactId>
-          <version>${project.version}</version>
-          <type>pom</type>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
-        <dependency>
-          <groupId>dev.gyre</groupId>
           <artifactId>gyre-operator</artifactId>
           <version>${project.version}</version>
           <type>pom</type>

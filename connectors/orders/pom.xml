@@ -78,6 +78,27 @@
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-streaming-java</artifactId>
     </dependency>
+    <!-- For the pipelines of docs/guide/pipelines.md. -->
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-postgres</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-registry</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-parquet</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-s3</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>dev.gyre</groupId>
       <artifactId>gyre-test-support</artifactId>

@@ -3,6 +3,7 @@
  * must open the packages of its records to this module and to {@code com.fasterxml.jackson.databind}.
  */
 @org.jspecify.annotations.NullMarked
+@SuppressWarnings("module") // the targets of the qualified export are built after this module
 module dev.gyre.formats {
     requires transitive dev.gyre.stream;
     requires com.fasterxml.jackson.dataformat.csv;
@@ -10,4 +11,7 @@ module dev.gyre.formats {
     requires com.fasterxml.jackson.datatype.jsr310;
 
     exports dev.gyre.formats;
+    exports dev.gyre.formats.mapping to
+            dev.gyre.parquet,
+            dev.gyre.registry;
 }

@@ -9,8 +9,10 @@ import dev.gyre.jdbc.JdbcSink;
 import dev.gyre.junit.SimulationTest;
 import dev.gyre.kafka.KafkaSink;
 import dev.gyre.net.NetNode;
+import dev.gyre.parquet.Parquet;
 import dev.gyre.postgres.PostgresSource;
 import dev.gyre.raft.RaftService;
+import dev.gyre.registry.SchemaRegistry;
 import dev.gyre.replica.Machine;
 import dev.gyre.rocksdb.RocksDbProvider;
 import dev.gyre.s3.S3Buckets;
@@ -32,6 +34,8 @@ enum Artifact {
     JDBC("connectors/jdbc", JdbcSink.class),
     POSTGRES("connectors/postgres", PostgresSource.class),
     FORMATS("connectors/formats", JsonLines.class),
+    PARQUET("connectors/parquet", Parquet.class),
+    REGISTRY("connectors/registry", SchemaRegistry.class),
     S3("connectors/s3", S3Buckets.class),
     ROCKSDB("connectors/rocksdb", RocksDbProvider.class),
     FLINK("connectors/flink", FlinkJobs.class),

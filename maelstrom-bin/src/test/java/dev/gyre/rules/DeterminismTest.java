@@ -32,10 +32,12 @@ class DeterminismTest {
         "dev.gyre.stream.routes..", // serves requests with the futures of a handle, and waits for remote jobs
         "dev.gyre.stream.connector..", // the threads on which connectors wait for other systems
         "dev.gyre.stream.writeahead..", // waits for the destinations of sinks so that no worker has to
+        "dev.gyre.stream.store..", // likewise for the buckets and folders of complete files
         "dev.gyre.rocksdb..", // keeps working files, which the threads of a process share
         "dev.gyre.s3..", // waits for object stores, on the background threads of a node
         "dev.gyre.jdbc..", // waits for databases so that no worker has to
         "dev.gyre.postgres..", // waits for the log of a database
+        "dev.gyre.registry..", // waits for a schema registry
         "dev.gyre.orders..", // starts servers, and customers who order by the clock
         "dev.gyre.operator", // the reconciler, which passes the time to the pure planner
         "dev.gyre.operator.job..", // waits for the answers of jobs
@@ -50,6 +52,7 @@ class DeterminismTest {
     /** The classes outside these packages that may use threads or clocks, each with its reason. */
     private static final Set<String> HOST_CLASSES = Set.of(
             "dev.gyre.stream.snapshot.SnapshotDiskThread", // waits for the disk so that no worker has to
+            "dev.gyre.stream.async.CommitThread", // likewise for the destination of a sink
             "dev.gyre.replica.Replica", // returns futures, and may be called from any thread
             "dev.gyre.replica.ReplicaClient", // likewise
             "dev.gyre.stream.LocalJob", // starts a job on threads, and may be called from any thread

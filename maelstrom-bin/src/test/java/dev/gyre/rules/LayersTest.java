@@ -195,13 +195,15 @@ class LayersTest {
                 "metrics",
                 "control",
                 "exchange",
+                "io",
+                "store",
                 "snapshot",
                 "rows",
-                "async",
                 "writeahead",
+                "async",
+                "errors",
                 "codec",
                 "types",
-                "io",
                 "connector",
                 "api");
     }

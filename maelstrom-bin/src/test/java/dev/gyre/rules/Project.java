@@ -25,6 +25,8 @@ final class Project {
             "connectors/jdbc",
             "connectors/postgres",
             "connectors/formats",
+            "connectors/parquet",
+            "connectors/registry",
             "connectors/s3",
             "connectors/rocksdb",
             "connectors/flink");

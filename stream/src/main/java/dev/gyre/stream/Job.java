@@ -502,6 +502,28 @@ public final class Job {
         }
 
         /**
+         * Stops the job when too many records fail, although {@code onError} or a sink's dead letters would take them. The limit
+         * applies to each source, operator and sink on each worker, and to its last 1,000 records once it has had 100. The job
+         * then fails with a {@link dev.gyre.stream.api.PermanentFailure} that shows the last cause. By default there is no limit.
+         *
+         * <pre>{@code
+         * flow.maxFailedShare(0.5);
+         * }</pre>
+         *
+         * @param share from 0 to 1
+         * @return this flow
+         * @throws IllegalArgumentException if {@code share} is out of range
+         * @since 0.3.0
+         */
+        public Flow maxFailedShare(double share) {
+            if (!(share >= 0 && share <= 1)) {
+                throw new IllegalArgumentException("maxFailedShare: the share must be from 0 to 1, but was " + share);
+            }
+            graph.setMaxFailedShare(share);
+            return this;
+        }
+
+        /**
          * Allows the job to discard the state of an operator, source or sink that an earlier version of it had. Without
          * this call, a job refuses to resume from a snapshot that contains state under an unknown name, so that an
          * accidental rename cannot lose data. All other state is restored as usual, and the call may stay in the

@@ -116,7 +116,8 @@ public final class Stream<T> {
      * they are already in the snapshot from which the job resumes.
      *
      * <p>Failures that are not the fault of one record are never skipped: a
-     * {@link dev.gyre.stream.api.PermanentFailure}, a {@link dev.gyre.core.StorageException}, and a
+     * {@link dev.gyre.stream.api.PermanentFailure}, a {@link dev.gyre.stream.api.TransientFailure}, a
+     * {@link dev.gyre.core.StorageException}, and a
      * {@link VirtualMachineError} other than a stack overflow.
      */
     public Stream<T> onError() {

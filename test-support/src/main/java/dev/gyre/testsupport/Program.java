@@ -11,11 +11,14 @@ import org.junit.jupiter.api.Assumptions;
 
 /** An external program that some tests start. A test declares it with {@link Needs}. */
 public enum Program {
+    APICURIO("apicurio-registry", ".ci/registry FOLDER, and put FOLDER on the PATH"),
+    DUCKDB("duckdb", "micromamba install -c conda-forge duckdb-cli"),
     GIT("git", "apt-get install git"),
     IP("ip", "apt-get install iproute2"),
     LOGROTATE("logrotate", "apt-get install logrotate"),
     MARIADB("mariadbd", "apt-get install mariadb-server-core"),
     MINIO("minio", "micromamba install -c conda-forge minio-server"),
+    PGBENCH("pgbench", "apt-get install postgresql"),
     PGBOUNCER("pgbouncer", "apt-get install pgbouncer"),
     POSTGRES("initdb", "apt-get install postgresql"),
     PROMTOOL("promtool", "apt-get install prometheus"),

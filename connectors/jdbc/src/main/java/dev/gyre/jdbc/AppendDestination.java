@@ -122,6 +122,11 @@ final class AppendDestination implements Destination<Row> {
     }
 
     @Override
+    public boolean keepsMarks() {
+        return true;
+    }
+
+    @Override
     public Duration patience() {
         return PATIENCE;
     }
@@ -154,7 +159,13 @@ final class AppendDestination implements Destination<Row> {
             return new Result(false, Optional.empty());
         }
         try {
-            return new Result(true, output.commit(connection, rows, transaction.deadLetters()));
+            return new Result(
+                    true,
+                    output.commit(
+                            connection,
+                            rows,
+                            transaction.deadLetters(),
+                            !batch.writer().equals(writer)));
         } catch (SQLException e) {
             if (rows.isEmpty() || storedLayout(batch).hasColumnsOf(layout) || !RowWriter.isMissing(e)) {
                 throw e;

@@ -19,6 +19,7 @@ final class ColumnWarnings {
 
     private final ScanSettings<?> scan;
     private OptionalLong lastTableId;
+    private boolean hasNulls;
     private long lastMaximum = Long.MAX_VALUE;
     /** A warning about an event, which stays when the column looks right again. */
     private Optional<String> lasting = Optional.empty();
@@ -46,6 +47,11 @@ final class ColumnWarnings {
 
         var warnings = new ArrayList<String>();
         lasting.ifPresent(warnings::add);
+        if (hasNulls) {
+            warnings.add(
+                    scan.relation + " has rows whose column \"" + scan.column
+                            + "\" is null, which are not read. Use another column, or give them a value with JdbcSource.ofQuery and COALESCE");
+        }
         if (maximum.isPresent()) {
             condition(column, maximum.getAsLong(), greatest.orElse(Long.MIN_VALUE), position.orElse(Long.MIN_VALUE))
                     .ifPresent(warnings::add);
@@ -89,5 +95,10 @@ final class ColumnWarnings {
                             + " JdbcSource.ofQuery");
         }
         return Optional.empty();
+    }
+
+    /** Notes that the column is null in some rows. */
+    void noteNulls() {
+        hasNulls = true;
     }
 }

@@ -4,9 +4,11 @@ import dev.gyre.jdbc.ColumnType.Unit;
 import dev.gyre.jdbc.Select.Condition;
 import dev.gyre.stream.api.PermanentFailure;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -21,11 +23,16 @@ final class ColumnWatch {
     /** The most samples per lag. More would reduce the delay by less than a tenth. */
     private static final int SAMPLES_PER_LAG = 16;
 
+    /** The interval at which open transactions are checked while rows wait for them. */
+    private static final Duration WRITERS_POLL = Duration.ofMillis(100);
+
     private final ScanSettings<?> scan;
     private final Horizon horizon;
     private final ColumnWarnings warnings;
+    private final OpenWriters writers = new OpenWriters();
     private final long intervalNanos;
     private Optional<Unit> unit;
+    private boolean awaitsWriters;
     private long sampledNanos;
     private volatile Optional<Sample> latest = Optional.empty();
 
@@ -50,15 +57,23 @@ final class ColumnWatch {
         return latest;
     }
 
-    /** Returns the greatest value that may be read now. */
-    OptionalLong limit() {
-        return horizon.limit(System.nanoTime());
+    /** Returns the greatest value that may be read now. This may end the transaction. */
+    OptionalLong limit(Connection connection, Sample sample) throws SQLException {
+        var limit = horizon.limit(System.nanoTime());
+        return awaitsWriters ? writers.limit(connection, sample.tableId(), limit) : limit;
+    }
+
+    /** Returns the current warnings, on any thread. */
+    List<String> warnings() {
+        var all = new ArrayList<>(latest.map(Sample::warnings).orElse(List.of()));
+        writers.warning().ifPresent(text -> all.add(scan.relation + text));
+        return all;
     }
 
     /** Returns the time until the {@link #limit} may have advanced, or empty if it is final. */
     OptionalLong nanosUntilAdvance() {
         long now = System.nanoTime();
-        var advance = horizon.nanosUntilAdvance(now);
+        var advance = writers.isWaiting() ? OptionalLong.of(WRITERS_POLL.toNanos()) : horizon.nanosUntilAdvance(now);
         if (scan.following.isEmpty()) {
             return advance;
         }
@@ -77,6 +92,13 @@ final class ColumnWatch {
             return last.get();
         }
         var column = OrderColumn.describe(connection, scan.relation, scan.column);
+        if (last.isEmpty()) {
+            awaitsWriters = scan.lag.isPositive() && OpenWriters.areVisibleIn(connection);
+            // A following source may still get such rows, when they are given a value.
+            if (scan.following.isEmpty() && hasNulls(connection)) {
+                warnings.noteNulls();
+            }
+        }
         var sample = column.isPresent()
                 ? sample(connection, column.get(), reached)
                 : new Sample(column, OptionalLong.empty(), OptionalLong.empty(), List.of());
@@ -105,6 +127,12 @@ final class ColumnWatch {
                 : maximum;
         return new Sample(
                 Optional.of(column), tableId, greatest, warnings.after(column, tableId, maximum, greatest, reached));
+    }
+
+    private boolean hasNulls(Connection connection) throws SQLException {
+        return new Select(connection, List.of("1"), scan.relation)
+                .where(Condition.of(Select.column(connection, scan.column) + " IS NULL"))
+                .run(1, ResultSet::next);
     }
 
     private void checkUnit(Unit present) {

@@ -31,7 +31,8 @@ import javax.sql.DataSource;
  *
  * <p><b>Late commits.</b> A row receives its value before its transaction commits, so rows with higher values can
  * become visible first. The source therefore reads only up to the value that was the highest one {@linkplain #lag lag}
- * ago. Rows of a transaction that takes longer than the lag <em>may be missed</em>.
+ * ago. On PostgreSQL it also waits for the open transactions that had written to the table by then. On other
+ * databases, and on a standby, the rows of a transaction that takes longer than the lag <em>may be missed</em>.
  *
  * <p><b>Values that do not increase.</b> Rows that are added below the position are never read. The job's status has a
  * warning if the column's greatest value is below the position, as after the table has been refilled, and if a row is
@@ -213,10 +214,10 @@ public final class JdbcSource<T> implements Source<T> {
      * is one second.
      *
      * <p>PostgreSQL's {@code now()} and {@code CURRENT_TIMESTAMP} are the time at which a transaction began, so with
-     * them the lag must cover whole transactions. The source itself adds the resolution of times in whole milliseconds
+     * them the lag must cover the time until its first write to the table. The source itself adds the resolution of times in whole milliseconds
      * or seconds, and of dates. Add any other, such as that of whole minutes, or of seconds in an integer column.
      *
-     * @param longest the longest time between a row's value being determined and its transaction committing; zero if
+     * @param longest the longest time between a row's value being determined and its transaction committing, or on PostgreSQL the row being written; zero if
      *     the table is not written concurrently
      * @throws IllegalArgumentException if {@code longest} is negative
      */

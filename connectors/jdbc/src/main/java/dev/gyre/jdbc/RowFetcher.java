@@ -70,7 +70,7 @@ final class RowFetcher<T> {
     /** Fetches about {@code roomBytes} of the rows that follow {@code from}. */
     Page<T> fetch(Connection connection, Cursor from, long roomBytes) throws SQLException {
         var sample = watch.refresh(connection, from);
-        var limit = watch.limit();
+        var limit = watch.limit(connection, sample);
         if (sample.column().isEmpty() || limit.isEmpty() || !from.precedes(limit.getAsLong())) {
             return Page.empty(from, atLimit(sample, from));
         }

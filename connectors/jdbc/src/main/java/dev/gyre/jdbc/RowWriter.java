@@ -149,11 +149,13 @@ final class RowWriter {
     /**
      * Rolls back a transaction that has failed because of one of its rows, and returns the database's error.
      *
+     * @param blamesTypes whether a value whose type does not fit its column counts as the fault of its row, and not of the program
      * @throws SQLException {@code failure}, if it has another cause
      */
-    static SQLException refusal(Connection connection, SQLException failure) throws SQLException {
-        if (!DatabaseException.isCausedByRow(failure) && !DATATYPE_MISMATCH.equals(failure.getSQLState())) {
-            throw failure;
+    static SQLException refusal(Connection connection, SQLException failure, boolean blamesTypes) throws SQLException {
+        if (!DatabaseException.isCausedByRow(failure)
+                && !(blamesTypes && DATATYPE_MISMATCH.equals(failure.getSQLState()))) {
+            throw DATATYPE_MISMATCH.equals(failure.getSQLState()) ? error(failure) : failure;
         }
         connection.rollback();
         return error(failure);

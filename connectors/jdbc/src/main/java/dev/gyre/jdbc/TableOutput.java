@@ -22,9 +22,12 @@ record TableOutput(RowLayout layout, Optional<DeadLetterTable> deadLetters) {
      * Writes rows and dead letters and commits the transaction, or else rolls it back. The commit is part of this method
      * because a deferred constraint refuses rows only then.
      *
+     * @param areInherited whether the rows come from a snapshot. No correction of the program can change their types, so those
+     *     that do not fit may become dead letters
      * @return the refusal, if the database has refused one of the rows
      */
-    Optional<RefusalException> commit(Connection connection, List<Row> rows, List<RefusedRecord<Row>> refused)
+    Optional<RefusalException> commit(
+            Connection connection, List<Row> rows, List<RefusedRecord<Row>> refused, boolean areInherited)
             throws SQLException {
         RowWriter.requireDurableCommit(connection);
         if (deadLetters.isPresent()) {
@@ -35,7 +38,8 @@ record TableOutput(RowLayout layout, Optional<DeadLetterTable> deadLetters) {
             connection.commit();
             return Optional.empty();
         } catch (SQLException e) {
-            return Optional.of(new RefusalException(RowWriter.refusal(connection, e)));
+            return Optional.of(
+                    new RefusalException(RowWriter.refusal(connection, e, areInherited && deadLetters.isPresent())));
         }
     }
 }

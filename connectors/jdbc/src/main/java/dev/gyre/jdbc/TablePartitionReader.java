@@ -169,8 +169,7 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
 
     @Override
     public List<String> partitionWarnings() {
-        var warnings = new ArrayList<String>();
-        watch.latest().ifPresent(sample -> warnings.addAll(sample.warnings()));
+        var warnings = new ArrayList<>(watch.warnings());
         if (isOverdue()) {
             warnings.add(scan.relation + " has not answered a query for "
                     + Duration.ofNanos(System.nanoTime() - fetchingSinceNanos).toSeconds() + " s. Check the connection,"

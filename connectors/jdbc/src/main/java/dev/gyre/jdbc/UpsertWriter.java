@@ -133,7 +133,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
 
         private boolean commit(Connection connection, List<Row> part, List<RefusedRecord<Row>> letters, int end) {
             try {
-                var refusal = output.commit(connection, part, letters);
+                var refusal = output.commit(connection, part, letters, false);
                 if (refusal.isPresent()) {
                     throw refusal.get();
                 }

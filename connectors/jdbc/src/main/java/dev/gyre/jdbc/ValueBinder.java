@@ -36,6 +36,11 @@ record ValueBinder(Dialect dialect, boolean hasUuids, Optional<ZoneId> textZone)
     private static final DateTimeFormatter SECONDS = DateTimeFormatter.ofPattern("HH:mm:ss", Locale.ROOT);
     private static final DateTimeFormatter MICROSECONDS = DateTimeFormatter.ofPattern("HH:mm:ss.SSSSSS", Locale.ROOT);
 
+    /** The bounds of the years whose ISO form PostgreSQL reads. */
+    private static final Instant FIRST_ISO_TIME = Instant.parse("0001-01-01T00:00:00Z");
+
+    private static final Instant LAST_ISO_TIME = Instant.parse("+10000-01-01T00:00:00Z");
+
     static ValueBinder of(Connection connection) throws SQLException {
         var dialect = Dialect.of(connection);
         var about = connection.getMetaData();
@@ -60,8 +65,15 @@ record ValueBinder(Dialect dialect, boolean hasUuids, Optional<ZoneId> textZone)
      */
     void bind(PreparedStatement statement, List<@Nullable Object> values, boolean areColumns) throws SQLException {
         for (int i = 0; i < values.size(); i++) {
-            if (areColumns && dialect == Dialect.POSTGRESQL && values.get(i) instanceof String text) {
+            boolean isConverted = areColumns && dialect == Dialect.POSTGRESQL;
+            if (isConverted && values.get(i) instanceof String text) {
                 statement.setObject(i + 1, text, Types.OTHER);
+            } else if (isConverted
+                    && values.get(i) instanceof Instant time
+                    && time.isAfter(FIRST_ISO_TIME)
+                    && time.isBefore(LAST_ISO_TIME)) {
+                // A column without a time zone thus gets UTC. A typed value would be converted to the zone of the JVM.
+                statement.setObject(i + 1, time.toString(), Types.OTHER);
             } else {
                 bind(statement, i + 1, values.get(i));
             }

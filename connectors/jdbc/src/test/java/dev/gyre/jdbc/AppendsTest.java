@@ -3,9 +3,14 @@ package dev.gyre.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
 
+import dev.gyre.stream.Job;
+import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.testing.SinkKit;
 import java.sql.SQLException;
 import java.sql.Time;
@@ -18,10 +23,14 @@ import java.util.Date;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.util.PGTimestamp;
 
 /** Tests append writers whose workers crash, pause and restart. */
@@ -229,5 +238,73 @@ class AppendsTest {
                     .as(cases.get(i).toString())
                     .containsExactly("t");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoredBackupFailsTheJob(boolean isIdle) {
+        var sink = JdbcSink.<String>appends(tables.database(), "rows", "n", Long::valueOf);
+        Supplier<Runnable> backUp = () -> () -> tables.runUnchecked("TRUNCATE rows, gyre_commits");
+        if (isIdle) {
+            SinkKit.checkLossWhileIdle(sink, String::valueOf, this::rows, backUp);
+        } else {
+            SinkKit.checkLoss(sink, String::valueOf, this::rows, backUp);
+        }
+    }
+
+    @Test
+    void valueOfAnotherTypeFailsTheJobDespiteDeadLetters() throws SQLException {
+        var wrong = JdbcSink.<Long>appends(tables.database(), "rows", "n", n -> n > 0)
+                .deadLetters("dead");
+        try (var kit = SinkKit.of(wrong)) {
+            kit.write(1L);
+            assertThatThrownBy(kit::snapshot)
+                    .isInstanceOf(PermanentFailure.class)
+                    .hasMessageContaining("is of type bigint but expression is of type boolean");
+
+            kit.restart(JdbcSink.<Long>appends(tables.database(), "rows", "n", n -> n)
+                    .deadLetters("dead"));
+            kit.write(2L);
+            kit.snapshot();
+        }
+        assertThat(rows()).containsExactly("2");
+        assertThat(tables.rows("SELECT count(*) FROM dead")).containsExactly("1");
+    }
+
+    @Test
+    void jobStopsWhenTooManyRowsAreRefused() throws Exception {
+        tables.run("ALTER TABLE rows ADD CHECK (n < 90)");
+        var job = Job.named(
+                "refused",
+                flow -> flow.maxFailedShare(0.1)
+                        .source("numbers", Sources.range(0, 200))
+                        .sink(
+                                "rows",
+                                JdbcSink.<Long>appends(tables.database(), "rows", "n", n -> n)
+                                        .deadLetters("dead")));
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+            assertThatThrownBy(running::await)
+                    .hasMessageContaining("\"rows\" has failed for 11 of its last 101 records");
+        }
+    }
+
+    @Test
+    void instantIsStoredAsUtcInAColumnWithoutAZone() throws SQLException {
+        tables.run("CREATE TABLE times (at timestamp)");
+        var inBerlin = mock(DataSource.class);
+        when(inBerlin.getConnection()).thenAnswer(call -> {
+            var connection = tables.database().getConnection();
+            try (var statement = connection.createStatement()) {
+                statement.execute("SET TimeZone = 'Europe/Berlin'"); // as the driver does in a JVM with that zone
+            }
+            return connection;
+        });
+        try (var kit = SinkKit.of(JdbcSink.<String>appends(inBerlin, "times", "at", Instant::parse))) {
+            kit.write("2026-10-25T00:30:00Z");
+            kit.write("2026-10-25T01:30:00Z");
+            kit.snapshot();
+        }
+        assertThat(tables.rows("SELECT at FROM times ORDER BY at"))
+                .containsExactly("2026-10-25 00:30:00", "2026-10-25 01:30:00");
     }
 }

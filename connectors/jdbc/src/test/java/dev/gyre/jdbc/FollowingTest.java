@@ -67,6 +67,39 @@ class FollowingTest {
     }
 
     @Test
+    void rowOfATransactionThatOutlastsTheLagIsAwaited() throws SQLException {
+        tables.run("CREATE TABLE t (id bigserial, n bigint)", "CREATE TABLE other (n bigint)");
+        try (var partition = new OpenPartition<>(
+                        source("id").lag(Duration.ofMillis(1)).following(Duration.ofHours(1)));
+                var late = tables.database().getConnection();
+                var unrelated = tables.database().getConnection();
+                var statement = late.createStatement();
+                var elsewhere = unrelated.createStatement()) {
+            unrelated.setAutoCommit(false);
+            elsewhere.execute("INSERT INTO other VALUES (0)");
+            late.setAutoCommit(false);
+            statement.execute("INSERT INTO t (n) VALUES (1)");
+            tables.run("INSERT INTO t (n) VALUES (2)");
+            partition.pollUntilPause(Duration.ofMillis(100));
+            assertThat(partition.values).isEmpty();
+
+            late.commit();
+            partition.pollUntilCount(2);
+            assertThat(partition.values).containsExactly(1L, 2L);
+        }
+    }
+
+    @Test
+    void loadWarnsOfRowsWhoseColumnIsNull() throws SQLException {
+        tables.run("CREATE TABLE t (id bigint)", "INSERT INTO t VALUES (1), (NULL)");
+        try (var kit = SourceKit.of(JdbcSource.of(tables.database(), "t", "id", row -> row.getLong(1))
+                .lag(Duration.ZERO))) {
+            assertThat(kit.run()).containsExactly(1L);
+            assertThat(kit.warnings()).singleElement().asString().contains("column \"id\" is null");
+        }
+    }
+
+    @Test
     void wholeSecondIsNotReadWhileRowsCanStillReceiveIt() throws SQLException {
         tables.run("CREATE TABLE t AS SELECT date_trunc('second', now()) AS at, 1 AS n");
         long began = System.nanoTime();

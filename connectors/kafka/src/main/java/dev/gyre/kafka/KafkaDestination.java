@@ -34,6 +34,7 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
     private final String sink;
     private final LedgerNames names;
     private final String name;
+    private final MissingPlaces missingPlaces;
     private volatile boolean isAbandoned;
 
     private @Nullable Brokers brokers;
@@ -49,6 +50,7 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
         this.sink = sink;
         this.names = names;
         this.name = names.newName();
+        this.missingPlaces = new MissingPlaces(settings.topics());
     }
 
     @Override
@@ -143,19 +145,30 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
 
     @Override
     public boolean commit(Transaction<ProducerRecord<byte[], byte[]>> transaction) {
+        return translating(transaction.batch().target(), () -> {
+            missingPlaces.checkBefore(transaction.records(), brokers());
+            try {
+                return send(transaction);
+            } catch (KafkaException e) {
+                if (KafkaErrors.isMissingMetadata(e)) {
+                    missingPlaces.check(transaction.records(), brokers());
+                }
+                throw e;
+            }
+        });
+    }
+
+    private boolean send(Transaction<ProducerRecord<byte[], byte[]>> transaction) {
         var writer = transaction.batch().writer();
         var deadLetters = transaction.deadLetters().stream()
                 .map(refused -> Refusals.deadLetter(settings.deadLetters().orElseThrow(), refused))
                 .toList();
-        return translating(transaction.batch().target(), () -> {
-            if (writer.equals(name) || !Batches.hasLedger(writer)) {
-                return commitOwn(
-                        transaction.records(), deadLetters, writer.equals(name) ? transaction.mark() : ownMark);
-            }
-            Objects.requireNonNull(other, "the batch has not been taken over")
-                    .commit(transaction.records(), deadLetters, transaction.mark());
-            return true;
-        });
+        if (writer.equals(name) || !Batches.hasLedger(writer)) {
+            return commitOwn(transaction.records(), deadLetters, writer.equals(name) ? transaction.mark() : ownMark);
+        }
+        Objects.requireNonNull(other, "the batch has not been taken over")
+                .commit(transaction.records(), deadLetters, transaction.mark());
+        return true;
     }
 
     /**

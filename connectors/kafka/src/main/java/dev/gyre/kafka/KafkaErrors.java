@@ -103,6 +103,16 @@ final class KafkaErrors {
     }
 
     /**
+     * Returns whether a producer has not learned of a record's topic or partition in time. It has then not sent the commit of its
+     * transaction. No type tells this from other timeouts, after which the commit may have happened.
+     */
+    static boolean isMissingMetadata(Throwable thrown) {
+        return find(thrown, org.apache.kafka.common.errors.TimeoutException.class)
+                .filter(late -> String.valueOf(late.getMessage()).contains("not present in metadata"))
+                .isPresent();
+    }
+
+    /**
      * Returns whether the brokers have forgotten a producer's transactional id. If they say so in answer to an offset, the
      * producer throws a plain {@link KafkaException} that has only the error's text.
      */

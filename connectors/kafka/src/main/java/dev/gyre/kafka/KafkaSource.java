@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,7 +44,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Errors.</b> A record for which a deserializer throws an exception fails the job, unless the source is added
  * after {@link dev.gyre.stream.Job.Flow#onError()}. The handler's {@link dev.gyre.stream.api.RawRecord} has the bytes of
  * the value, and the {@link ConsumerRecord} as its original. An exception that is caused by a lost connection or a
- * timeout, as when a schema registry is down, always restarts the job.
+ * timeout, as when a schema registry is down, always restarts the job. After a {@link dev.gyre.stream.api.TransientFailure}, the
+ * partition waits instead, and tries the record again.
  *
  * <p><b>Outages.</b> While the leader of a partition does not answer, the job waits for it. The partition does not become
  * idle meanwhile, so its records are not late when they arrive.
@@ -60,6 +62,9 @@ public final class KafkaSource<T> implements Source<T> {
     private final PartitionLister lister;
     private final ReadAhead readAhead;
     private final FirstEnds firstEnds = new FirstEnds();
+    /** The open partitions that have started at their latest offsets, which no committed snapshot has yet. */
+    private final Set<TopicPartition> unsavedStarts = ConcurrentHashMap.newKeySet();
+
     /** The fetcher of each worker, by the worker's thread. */
     private final Map<Thread, Fetcher> fetchers = new ConcurrentHashMap<>();
 
@@ -291,7 +296,7 @@ public final class KafkaSource<T> implements Source<T> {
 
     @Override
     public boolean hasUnsavedStart() {
-        return lister.hasUnsavedStart();
+        return lister.hasUnsavedStart() || !unsavedStarts.isEmpty();
     }
 
     @Override
@@ -354,6 +359,8 @@ public final class KafkaSource<T> implements Source<T> {
     private Partition<T> open(TopicPartition partition, Position position) {
         if (!(position instanceof Position.Initial)) {
             lister.saved();
+        } else if (settings.start().uses(Place.Latest.class)) {
+            unsavedStarts.add(partition);
         }
         var request = ReadRequest.of(partition, position, settings, lister.endsAtStart());
         var decoder = RecordDecoder.open(decoders, settings.properties());
@@ -364,7 +371,8 @@ public final class KafkaSource<T> implements Source<T> {
             fetchers.put(Thread.currentThread(), fetcher);
         }
         var feed = fetcher.open(partition, request, readAhead);
-        return new TopicPartitionReader<>(settings, fetcher, feed, decoder, lister::saved);
+        return new TopicPartitionReader<>(
+                settings, fetcher, feed, decoder, lister::saved, () -> unsavedStarts.remove(partition));
     }
 
     /** Returns the bytes of fetched records that the source holds in this process. */

@@ -192,6 +192,9 @@ final class ProducerThread implements BackgroundThread.Task {
         if (!results.tryAcquire(count, timeoutMillis, TimeUnit.MILLISECONDS)) {
             throw new KafkaException("the producer has not completed its records within " + timeoutMillis + " ms");
         }
+        if (failures.isEmpty()) {
+            refusals.countAccepted(count);
+        }
         return failures;
     }
 
@@ -219,6 +222,8 @@ final class ProducerThread implements BackgroundThread.Task {
                 if (key != null) {
                     keys.add(key);
                 }
+            } else {
+                refusals.countAccepted(1);
             }
         }
         var lost = sendAll(producer, deadLetters);

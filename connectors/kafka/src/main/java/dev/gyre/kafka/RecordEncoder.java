@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.stream.writeahead.RecordBuffer;
 import java.util.List;
@@ -66,7 +67,7 @@ final class RecordEncoder<T> implements RecordBuffer<T> {
         try {
             return function.apply(value);
         } catch (RuntimeException e) {
-            throw KafkaErrors.isUnrelatedToRecord(e)
+            throw KafkaErrors.isUnrelatedToRecord(e) && PermanentFailure.in(e).isEmpty()
                     ? new TransientFailure("records cannot be serialized at the moment: " + e, e)
                     : e;
         }

@@ -25,6 +25,9 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
             .map(Polled::later)
             .toList();
 
+    /** The wait after a deserializer has reported an outage. */
+    private static final Polled RETRY = Polled.later(Duration.ofMillis(500));
+
     /** How long a partition counts as reachable after its leader has answered: several checks of the monitor. */
     private static final long OVERDUE_NANOS = 4 * PartitionMonitor.INTERVAL.toNanos();
 
@@ -37,6 +40,11 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     /** Is run when a snapshot has a position of this partition. */
     private final Runnable onSaved;
 
+    private final Runnable onSavedOrClosed;
+
+    /** Why the deserializer cannot read the next record at the moment. */
+    private Optional<String> outage = Optional.empty();
+
     private @Nullable FetchedBatch batch;
     private List<ConsumerRecord<byte[], byte[]>> records = List.of();
     private int taken;
@@ -44,7 +52,13 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     private boolean isFinished;
 
     TopicPartitionReader(
-            SourceSettings settings, Fetcher fetcher, PartitionFeed feed, RecordDecoder<T> decoder, Runnable onSaved) {
+            SourceSettings settings,
+            Fetcher fetcher,
+            PartitionFeed feed,
+            RecordDecoder<T> decoder,
+            Runnable onSaved,
+            Runnable onSavedOrClosed) {
+        this.onSavedOrClosed = onSavedOrClosed;
         this.onSaved = onSaved;
         this.settings = settings;
         this.fetcher = fetcher;
@@ -62,7 +76,9 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
                 return isFinished ? Polled.FINISHED : BACKOFF.get(idle < BACKOFF.size() - 1 ? idle++ : idle);
             }
             idle = 0;
-            emit(records.get(taken++), out);
+            if (!emitNext(out)) {
+                return RETRY;
+            }
         }
         return Polled.MORE;
     }
@@ -107,22 +123,28 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
         return true;
     }
 
-    private void emit(ConsumerRecord<byte[], byte[]> record, Output<T> out) {
+    /** Emits, skips or rejects the next record. Returns false if it has to be tried again. */
+    private boolean emitNext(Output<T> out) {
+        var record = records.get(taken++);
+        outage = Optional.empty();
         @Nullable T value;
         try {
             value = decoder.function().apply(record);
+        } catch (TransientFailure e) {
+            taken--;
+            outage = Optional.of(
+                    feed.partition() + " waits at offset " + record.offset() + ", because " + e.getMessage());
+            return false;
         } catch (Exception e) {
             reject(record, e, out);
-            return;
+            return true;
         }
-        if (value == null) {
-            return;
-        }
-        if (record.timestamp() < 0) { // written by a producer that predates timestamps
+        if (value != null && record.timestamp() < 0) { // written by a producer that predates timestamps
             out.emit(value);
-        } else {
+        } else if (value != null) {
             out.emit(value, EventTime.ofMillis(record.timestamp()));
         }
+        return true;
     }
 
     private void reject(ConsumerRecord<byte[], byte[]> record, Exception cause, Output<T> out) {
@@ -139,7 +161,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
 
     @Override
     public boolean isReady() {
-        return hasRecords() || fetcher.hasFailed();
+        return (hasRecords() && outage.isEmpty()) || fetcher.hasFailed();
     }
 
     private boolean hasRecords() {
@@ -149,7 +171,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     @Override
     public ReadStatus statusAfterPoll() {
         if (hasRecords()) {
-            return ReadStatus.BEHIND;
+            return outage.isPresent() ? ReadStatus.UNREACHABLE : ReadStatus.BEHIND;
         }
         if (feed.isGone()) {
             return ReadStatus.GONE;
@@ -182,6 +204,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
                     + Duration.ofNanos(feed.silentNanos()).toSeconds() + " s. Check the brokers at "
                     + settings.properties().servers());
         }
+        outage.ifPresent(all::add);
         feed.warning().ifPresent(all::add);
         fetcher.commitWarning().ifPresent(all::add);
         return all;
@@ -213,6 +236,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     public void committed(Object position) {
         if (Position.of(feed.partition(), Optional.of(position)) instanceof Position.At at) {
             onSaved.run();
+            onSavedOrClosed.run();
             if (commits) {
                 fetcher.commit(feed.partition(), at.offset());
             }
@@ -222,6 +246,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     @Override
     public void close() {
 
+        onSavedOrClosed.run();
         fetcher.close(feed);
         decoder.serdes().close();
     }

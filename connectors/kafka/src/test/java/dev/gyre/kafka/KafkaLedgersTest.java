@@ -174,4 +174,20 @@ class KafkaLedgersTest {
                 .map(ProducerRecord::timestamp)
                 .toList();
     }
+
+    @Test
+    void lostTransactionsFailTheJob() {
+        var lossy = TestTopic.create("lossy", 1);
+        SinkKit.checkLoss(lossy.sink(), number -> "record " + number, List::of, () -> {
+            assertThat(lossy.settledValues()).hasSize(2);
+            var group = lossy.sinkGroups().getFirst();
+            var offsets =
+                    TestTopic.ask(admin -> admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+            return () -> {
+                assertThat(lossy.settledValues()).hasSizeGreaterThan(2);
+                TestTopic.ask(
+                        admin -> admin.alterConsumerGroupOffsets(group, offsets).all());
+            };
+        });
+    }
 }

@@ -221,4 +221,30 @@ class KafkaRefusalsTest {
 
         assertThat(plain.settledValues()).hasSize(written);
     }
+
+    @Test
+    void recordForAMissingTopicOrPartitionIsADeadLetter() {
+        var dead = TestTopic.create("dead", 1);
+        var sink = KafkaSink.records(
+                topic.brokers(),
+                topic.name(),
+                StringSerializer::new,
+                StringSerializer::new,
+                (String value) -> new ProducerRecord<>(
+                        value.equals("topic") ? "absent" : topic.name(),
+                        value.equals("partition") ? 7 : 0,
+                        "key",
+                        value));
+        try (var kit = SinkKit.of(sink.deadLetters(dead.name()).property("max.block.ms", 8_000))) {
+            List.of("a", "topic", "partition", "b").forEach(kit::write);
+            kit.snapshot();
+        }
+        assertThat(topic.settledValues()).containsExactly("a", "b");
+        assertThat(dead.settledValues()).containsExactly("topic", "partition");
+        assertThat(dead.committed())
+                .map(letter -> header(letter, "gyre.refused.reason"))
+                .satisfiesExactly(
+                        reason -> assertThat(reason).contains("no topic \"absent\""),
+                        reason -> assertThat(reason).contains("no partition 7"));
+    }
 }

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.stream.testing.SourceKit;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerInterceptor;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -55,6 +59,60 @@ class KafkaSourceContractTest {
         var relay = TestBroker.shared().relay();
         try (var kit = SourceKit.of(KafkaSource.topics(relay.servers(), topic.name()))) {
             kit.checkOutage(relay::hold, relay::release);
+        }
+    }
+
+    @Test
+    void recordsThatRetentionDeletesAreNotSkippedSilently() {
+        var topic = TestTopic.create("retention", 1);
+        topic.write(0, "a");
+        try (var kit = SourceKit.of(topic.source())) {
+            kit.checkLoss(() -> {
+                topic.write(0, "b", "c");
+                TestTopic.ask(admin -> admin.deleteRecords(Map.of(topic.partition(0), RecordsToDelete.beforeOffset(2)))
+                        .all());
+            });
+        }
+    }
+
+    @Test
+    void latestOffsetIsAnUnsavedStartUntilASnapshotKeepsIt() {
+        var topic = TestTopic.create("latest", 1);
+        topic.write(0, "old");
+        var source = topic.source().from(Start.latest());
+        try (var partition = source.open(topic.name() + "-0", Optional.empty())) {
+            assertThat(source.hasUnsavedStart()).isTrue();
+            Eventually.holds(() -> {
+                partition.committed(partition.position());
+                return !source.hasUnsavedStart();
+            });
+        }
+        try (var kit = SourceKit.of(source)) {
+            kit.checkStartIsKept(() -> topic.write(0, "new"), topic.source().from(Start.latest()));
+            assertThat(kit.values()).containsExactly("new");
+        }
+    }
+
+    @Test
+    void partitionWaitsWhileItsDeserializerReportsAnOutage() {
+        var topic = TestTopic.create("waiting", 1);
+        topic.write(0, "a", "b");
+        var isDown = new AtomicBoolean(true);
+        var source = topic.source().records(record -> {
+            if (record.offset() == 1 && isDown.get()) {
+                throw new TransientFailure("the registry is down", new IOException());
+            }
+            return record.offset();
+        });
+        try (var kit = SourceKit.of(source).batch(10)) {
+            kit.step();
+            assertThat(kit.values()).containsExactly(0L);
+            assertThat(kit.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("waits at offset 1, because the registry is down");
+            isDown.set(false);
+            assertThat(kit.run()).containsExactly(1L);
         }
     }
 

@@ -7,7 +7,13 @@ import java.util.Map;
 import java.util.Properties;
 
 /** The settings of a {@link PostgresSource}, and its connections. */
-record Capture<T>(String url, Map<String, String> properties, String table, RowType<T> type, String slot) {
+record Capture<T>(
+        String url,
+        Map<String, String> properties,
+        String table,
+        RowType<T> type,
+        String slot,
+        boolean hasTruncations) {
     /** The seconds after which a server that does not answer counts as unreachable. */
     private static final String TIMEOUT_SECONDS = "60";
 

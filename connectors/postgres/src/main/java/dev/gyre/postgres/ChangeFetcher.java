@@ -50,6 +50,9 @@ record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundT
 
     private void read(Connection control, BackgroundThread self) throws SQLException, InterruptedException {
         var table = CapturedTable.of(control, capture);
+        if (capture.hasTruncations()) {
+            TruncateTrigger.require(control, capture, table);
+        }
         var slot = new Slot(control, capture);
         var from = feed.position();
         if (from.isStart()) {

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,13 @@ final class LogDecoder<T> {
     private final Feed<T> feed;
 
     private @Nullable RowBinder<T> binder;
+
+    /** The converter of the rows that a {@link TruncateTrigger} is logging. */
+    private @Nullable RowBinder<T> truncatedRows;
+
+    /** Whether the trigger has logged all rows that the table has at this point of the transaction. */
+    private boolean areAllRowsDeleted;
+
     private boolean isInTransaction;
 
     /** The changes of the table in the current transaction so far. */
@@ -41,13 +49,20 @@ final class LogDecoder<T> {
             }
             case LogEntry.Relation(long oid, var columns)
             when oid == table.oid() -> binder = new RowBinder<>(capture, CapturedTable.of(control, capture), columns);
-            case LogEntry.Row row when row.table() == table.oid() && !isLoaded() -> change(row, bytes);
+            case LogEntry.Row row
+            when row.table() == table.oid() && !isLoaded() -> {
+                areAllRowsDeleted = false;
+                change(Objects.requireNonNull(binder, "the server has sent a row before its columns"), row, bytes);
+            }
+            case LogEntry.Message(var prefix, var content)
+            when prefix.equals(TruncateTrigger.prefix(table)) && !isLoaded() -> truncation(content, bytes);
             case LogEntry.PartialRow(long oid)
             when oid == table.oid() && !isLoaded() ->
                 throw capture.loss("rows were changed while it did not have REPLICA IDENTITY FULL");
             case LogEntry.Truncate(var oids)
-            when oids.contains(table.oid()) && !isLoaded() ->
-                throw capture.loss("it was truncated, and the log does not name the deleted rows; DELETE does");
+            when oids.contains(table.oid()) && !isLoaded() && !areAllRowsDeleted ->
+                throw capture.loss(
+                        "it was truncated, and the log does not name the deleted rows. It does if the source has truncations(), and the statement runs at READ COMMITTED");
             default -> {}
         }
     }
@@ -61,6 +76,8 @@ final class LogDecoder<T> {
 
     private void begin(int transaction) {
         isInTransaction = true;
+        areAllRowsDeleted = false;
+        truncatedRows = null;
         changes = 0;
         var parts = feed.position().parts();
         earlierParts = 0;
@@ -90,11 +107,24 @@ final class LogDecoder<T> {
                 both.toArray(String[]::new)));
     }
 
-    private void change(LogEntry.Row row, int bytes) throws SQLException {
+    private void truncation(String message, int bytes) throws SQLException {
+        char kind = message.isEmpty() ? ' ' : message.charAt(0);
+        if (kind == TruncateTrigger.COLUMNS) {
+            var columns = Arrays.stream(TruncateTrigger.values(message))
+                    .map(String::valueOf)
+                    .toList();
+            truncatedRows = new RowBinder<>(capture, CapturedTable.of(control, capture), columns);
+        } else if (kind == TruncateTrigger.ROW && truncatedRows != null) {
+            change(truncatedRows, new LogEntry.Row(table.oid(), TruncateTrigger.values(message), null), bytes);
+        }
+        areAllRowsDeleted = kind == TruncateTrigger.END;
+    }
+
+    private void change(RowBinder<T> rows, LogEntry.Row row, int bytes) throws SQLException {
         if (++changes <= feed.position().skip()) {
             return;
         }
-        var rows = Objects.requireNonNull(binder, "the server has sent a row before its columns");
+
         var oldKey = row.before() == null ? null : rows.key(row.before());
         var newKey = row.after() == null ? null : rows.key(row.after());
         boolean keepsKey = Objects.equals(oldKey, newKey);

@@ -30,7 +30,10 @@ sealed interface LogEntry {
 
     record Truncate(List<Long> tables) implements LogEntry {}
 
-    /** A message about an origin or a type, which says nothing that a source needs. */
+    /** A text that a transaction has written to the log. */
+    record Message(String prefix, String content) implements LogEntry {}
+
+    /** A message about an origin or a type, or from outside a transaction, which says nothing that a source needs. */
     record Other() implements LogEntry {}
 
     static LogEntry parse(ByteBuffer in) {
@@ -43,6 +46,7 @@ sealed interface LogEntry {
             case 'I' -> new Row(oid(in), null, row(skip(in, 1), null));
             case 'U', 'D' -> replacement(in, kind == 'U');
             case 'T' -> truncate(in);
+            case 'M' -> in.get() == 0 ? new Other() : new Message(name(skip(in, Long.BYTES)), text(in, in.getInt()));
             case 'O', 'Y' -> new Other();
             default -> throw new IllegalStateException("the server has sent a message of the unknown kind " + kind);
         };

@@ -53,14 +53,25 @@ public final class PostgresSource<T> implements Source<Change<T>> {
                     "the name of a slot consists of 1 to 63 lower-case letters, digits and underscores, but was \""
                             + slot + "\"");
         }
-        return new PostgresSource<>(new Capture<>(url, Map.of(), table, new RowType<>(type), slot));
+        return new PostgresSource<>(new Capture<>(url, Map.of(), table, new RowType<>(type), slot, false));
     }
 
     /** Returns a source whose connections have further properties of the JDBC driver, such as {@code password}. */
     public PostgresSource<T> properties(Map<String, String> properties) {
         var all = new TreeMap<>(capture.properties());
         all.putAll(properties);
-        return new PostgresSource<>(new Capture<>(capture.url(), all, capture.table(), capture.type(), capture.slot()));
+        return new PostgresSource<>(new Capture<>(
+                capture.url(), all, capture.table(), capture.type(), capture.slot(), capture.hasTruncations()));
+    }
+
+    /**
+     * Returns a source that emits a {@code TRUNCATE} as the deletion of each row. By default that statement fails the job, because
+     * the log does not name its rows. This source creates the trigger {@code gyre_truncate} on the table, which writes them to the log,
+     * so a truncation takes time in proportion to the table. It needs PostgreSQL 14 or later.
+     */
+    public PostgresSource<T> truncations() {
+        return new PostgresSource<>(new Capture<>(
+                capture.url(), capture.properties(), capture.table(), capture.type(), capture.slot(), true));
     }
 
     @Override

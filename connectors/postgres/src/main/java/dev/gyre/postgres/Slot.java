@@ -117,7 +117,7 @@ record Slot(Connection control, Capture<?> capture) {
 
     /** Opens a stream of the transactions that commit from {@code lsn} on. The caller must confirm positions. */
     PGReplicationStream stream(Connection replication, long lsn) throws SQLException {
-        return replication
+        var builder = replication
                 .unwrap(PGConnection.class)
                 .getReplicationAPI()
                 .replicationStream()
@@ -126,7 +126,7 @@ record Slot(Connection control, Capture<?> capture) {
                 .withStartPosition(LogSequenceNumber.valueOf(lsn))
                 .withSlotOption("proto_version", 1)
                 .withSlotOption("publication_names", capture.slot())
-                .withAutomaticFlush(false)
-                .start();
+                .withAutomaticFlush(false);
+        return (capture.hasTruncations() ? builder.withSlotOption("messages", true) : builder).start();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.testing.SourceKit;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -49,7 +50,7 @@ class PostgresSourceTest {
     }
 
     @Test
-    void valuesAreTheSameInTheLoadAndInTheLog() {
+    void valuesAreTheSameInTheLoadInTheLogAndInATruncation() {
         record Values(
                 boolean isOn,
                 double share,
@@ -95,10 +96,13 @@ class PostgresSourceTest {
                 Optional.empty()));
         database.run(insert);
 
-        try (var reading = new Reading<>(database.source(Values.class))) {
+        try (var reading = new Reading<>(database.source(Values.class).truncations())) {
             assertThat(reading.next(1)).containsExactly(expected);
             database.run(insert);
             assertThat(reading.next(1)).containsExactly(expected);
+            database.run(
+                    "SET bytea_output = escape; SET IntervalStyle = postgres; SET TimeZone = 'Asia/Tokyo'; TRUNCATE t");
+            assertThat(reading.next(2)).containsOnly(Change.delete(expected.row()));
         }
     }
 
@@ -118,6 +122,38 @@ class PostgresSourceTest {
                             Change.update(FIRST.row(), new Item(1, large)),
                             Change.delete(new Item(1, large)),
                             Change.insert(new Item(2, large)));
+        }
+    }
+
+    @Test
+    void truncationDeletesEachRowUnlessItsTransactionMayMissSome() {
+        database.createTable("gone INT, id INT PRIMARY KEY, \"a \"\"b\\\" TEXT, name TEXT");
+        database.run("ALTER TABLE t DROP gone", "INSERT INTO t VALUES (1, NULL, ''), (2, '', '(\"a\", \\')");
+        try (var reading = new Reading<>(database.source(Item.class).truncations())) {
+            var loaded = reading.next(2);
+            assertThat(loaded).map(Change::row).containsExactly(new Item(1, ""), new Item(2, "(\"a\", \\"));
+            database.run(
+                    "BEGIN; TRUNCATE t; ROLLBACK", "BEGIN; TRUNCATE t; INSERT INTO t VALUES (1, NULL, 'a'); COMMIT");
+            assertThat(reading.next(1))
+                    .containsExactly(Change.delete(loaded.get(0).row()));
+            reading.restart(database::awaitFreeSlot);
+            assertThat(reading.next(2))
+                    .containsExactly(Change.delete(loaded.get(1).row()), FIRST);
+
+            database.run("BEGIN ISOLATION LEVEL REPEATABLE READ; TRUNCATE t; COMMIT");
+            assertThatThrownBy(() -> reading.next(1)).hasMessageContaining("READ COMMITTED");
+        }
+    }
+
+    @Test
+    void droppedSlotIsNoticedAsALoss() {
+        database.createTable("id INT PRIMARY KEY, name TEXT");
+        database.run("INSERT INTO t VALUES (1, 'a')");
+        try (var kit = SourceKit.of(database.source(Item.class))) {
+            kit.checkLoss(() -> {
+                database.awaitFreeSlot();
+                database.run("DELETE FROM t", "SELECT pg_drop_replication_slot('" + database.name() + "')");
+            });
         }
     }
 

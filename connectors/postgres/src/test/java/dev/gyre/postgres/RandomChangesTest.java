@@ -27,6 +27,9 @@ class RandomChangesTest {
 
     private static final int PLACES = 12;
 
+    private static final String FILL = "INSERT INTO t SELECT 0, place, shelf FROM generate_series(0, " + (PLACES - 1)
+            + ") place, unnest('{a,B,c,D}'::text[]) shelf";
+
     @Test
     void eachChangeContinuesTheOneBeforeIt() {
         Seeds.of(3, 100).forEachRandom(RandomChangesTest::play);
@@ -36,10 +39,9 @@ class RandomChangesTest {
         try (var database = TestDatabase.create()) {
             database.createTable(
                     "amount BIGINT, place INT, shelf TEXT COLLATE \"und-x-icu\", PRIMARY KEY (shelf, place)");
-            database.run("INSERT INTO t SELECT 0, place, shelf FROM generate_series(0, " + (PLACES - 1)
-                    + ") place, unnest('{a,B,c,D}'::text[]) shelf");
+            database.run(FILL);
             var mirror = new HashMap<List<String>, Cell>();
-            try (var reading = new Reading<>(database.source(Cell.class))) {
+            try (var reading = new Reading<>(database.source(Cell.class).truncations())) {
                 for (int round = 0; round < 10; round++) {
                     apply(reading.next(1 + random.nextInt(16), end(database)), mirror);
                     var statements =
@@ -73,7 +75,7 @@ class RandomChangesTest {
             case 1 -> "DELETE FROM t WHERE shelf = " + shelf + " AND place = " + place;
             case 2 ->
                 "UPDATE t SET shelf = " + shelf + ", place = " + unused + " WHERE shelf = 'B' AND place = " + place;
-            case 3 -> "BEGIN; DELETE FROM t; ROLLBACK";
+            case 3 -> place > 2 ? "BEGIN; DELETE FROM t; ROLLBACK" : "BEGIN; TRUNCATE t; " + FILL + "; COMMIT";
             default -> "UPDATE t SET amount = amount + 1 WHERE place % 3 = " + random.nextInt(3);
         };
     }

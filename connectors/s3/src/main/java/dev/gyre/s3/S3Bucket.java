@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
+import software.amazon.awssdk.services.s3.model.EncodingType;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
@@ -59,7 +60,7 @@ final class S3Bucket implements Bucket {
 
     @Override
     public Optional<byte[]> read(String name, long offset, int length) {
-        var range = "bytes=" + offset + "-" + (offset + length - 1);
+        var range = range(offset, length);
         return call("read " + name, s3 -> {
             try {
                 return Optional.of(s3.getObjectAsBytes(
@@ -144,6 +145,46 @@ final class S3Bucket implements Bucket {
                         .flatMap(object -> nameOf(object.key()).stream())
                         .sorted()
                         .toList());
+    }
+
+    @Override
+    public List<Entry> entries(String start, boolean isRecursive) {
+        return call(
+                "list the objects",
+                s3 -> s3
+                        .listObjectsV2Paginator(request -> request.bucket(bucket)
+                                .prefix(key(start))
+                                .delimiter(isRecursive ? null : "/")
+                                .encodingType(EncodingType.URL))
+                        .contents()
+                        .stream()
+                        .filter(object -> !object.key().endsWith("/")) // as consoles create for a folder
+                        .map(object -> new Entry(
+                                object.key().substring(location.prefix().length()), object.size(), object.eTag()))
+                        .toList());
+    }
+
+    @Override
+    public Optional<byte[]> readEntry(Entry object, long offset, int length) {
+        return call("read " + object.name(), s3 -> {
+            try {
+                return Optional.of(s3.getObjectAsBytes(request -> request.bucket(bucket)
+                                .key(key(object.name()))
+                                .ifMatch(object.tag())
+                                .range(range(offset, length)))
+                        .asByteArrayUnsafe());
+            } catch (S3Exception e) {
+                return absentIf(
+                        e.statusCode() == PRECONDITION_FAILED
+                                || e.statusCode() == RANGE_NOT_SATISFIABLE
+                                || S3Errors.hasCode(e, "NoSuchKey"),
+                        e);
+            }
+        });
+    }
+
+    private static String range(long offset, int length) {
+        return "bytes=" + offset + "-" + (offset + length - 1);
     }
 
     /** Returns the name of a key that is directly below the prefix. */

@@ -4,8 +4,10 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
@@ -33,7 +35,27 @@ final class S3Errors {
      */
     static RpcError explain(String action, SnapshotLocation location, SdkException e) {
         var reason = e instanceof AwsServiceException answered ? answer(answered, location) : noAnswer(e);
-        return new RpcError(ErrorCode.CRASH, "cannot " + action + " in " + location + ": " + reason);
+        return new RpcError(
+                isOutage(e) ? ErrorCode.TIMEOUT : ErrorCode.CRASH,
+                "cannot " + action + " in " + location + ": " + reason);
+    }
+
+    /** Returns whether the same request may succeed later, without a change of the configuration. */
+    private static boolean isOutage(SdkException e) {
+        if (e instanceof AwsServiceException answered) {
+            int status = answered.statusCode();
+            // An upload is unknown if a retry follows the attempt that has completed it.
+            return (status >= 500 && status != 501)
+                    || status == 408
+                    || status == 429
+                    || List.of("RequestTimeout", "ExpiredToken", "NoSuchUpload").contains(code(answered));
+        }
+        for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+            if (cause instanceof IOException || cause instanceof ApiCallAttemptTimeoutException) {
+                return !(cause instanceof SSLHandshakeException);
+            }
+        }
+        return false;
     }
 
     private static String answer(AwsServiceException e, SnapshotLocation location) {

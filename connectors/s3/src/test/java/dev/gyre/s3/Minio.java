@@ -1,29 +1,24 @@
 package dev.gyre.s3;
 
-import static org.awaitility.Awaitility.await;
-
 import dev.gyre.stream.snapshot.SnapshotLocation;
-import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.MinioServer;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
-import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
-/** A MinIO server on the loopback address, with one bucket. The program {@code minio} must be on the PATH. */
+/** A {@link MinioServer} with a client. */
 final class Minio implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(90);
-    static final String BUCKET = "snapshots";
-    static final String KEY = "key-of-the-test";
-    static final String SECRET = "secret-of-the-test";
+    static final String BUCKET = MinioServer.BUCKET;
+    static final String KEY = MinioServer.KEY;
+    static final String SECRET = MinioServer.SECRET;
 
     static {
         // For the provider that jobs find by themselves. It must not look for credentials anywhere else.
@@ -32,32 +27,17 @@ final class Minio implements AutoCloseable {
         System.setProperty("aws.disableEc2Metadata", "true");
     }
 
-    private final Path folder;
-    private final int port = freePort();
-    private final S3Client client = S3Client.builder()
-            .endpointOverride(URI.create(endpoint()))
-            .forcePathStyle(true)
-            .region(Region.US_EAST_1)
-            .credentialsProvider(credentials(KEY, SECRET))
-            .build();
-    private Process process;
+    private final MinioServer server;
+    private final S3Client client;
 
     Minio(Path folder) throws IOException {
-        this.folder = folder;
-        this.process = launch();
-        try {
-            awaitReady();
-            client.createBucket(request -> request.bucket(BUCKET));
-        } catch (RuntimeException e) {
-            close();
-            throw e;
-        }
-    }
-
-    static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+        server = new MinioServer(folder);
+        client = S3Client.builder()
+                .endpointOverride(URI.create(endpoint()))
+                .forcePathStyle(true)
+                .region(Region.US_EAST_1)
+                .credentialsProvider(credentials(KEY, SECRET))
+                .build();
     }
 
     private static StaticCredentialsProvider credentials(String key, String secret) {
@@ -69,36 +49,12 @@ final class Minio implements AutoCloseable {
         return S3Buckets.configuring(client -> client.credentialsProvider(credentials));
     }
 
-    private Process launch() throws IOException {
-        var builder = new ProcessBuilder(
-                        Program.MINIO.path().toString(),
-                        "server",
-                        "--quiet",
-                        "--address=127.0.0.1:" + port,
-                        "--certs-dir=" + folder.resolve("certs"),
-                        folder.resolve("data").toString())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("minio.log").toFile());
-        builder.environment().put("MINIO_ROOT_USER", KEY);
-        builder.environment().put("MINIO_ROOT_PASSWORD", SECRET);
-        builder.environment().put("MINIO_UPDATE", "off");
-        builder.environment().put("MINIO_BROWSER", "off");
-        builder.environment().put("MINIO_CALLHOME_ENABLE", "off");
-        return builder.start();
-    }
-
-    private void awaitReady() {
-        await().atMost(PATIENCE)
-                .ignoreExceptionsInstanceOf(SdkException.class)
-                .until(() -> client.listBuckets() != null);
-    }
-
     String endpoint() {
-        return "http://127.0.0.1:" + port;
+        return server.endpoint();
     }
 
     String url(String prefix) {
-        return "s3://" + BUCKET + "/" + prefix + "?endpoint=" + endpoint() + "&region=us-east-1";
+        return server.url(prefix);
     }
 
     /** Returns the keys of the objects below a prefix. */
@@ -114,12 +70,11 @@ final class Minio implements AutoCloseable {
 
     /** Kills the server. Its data stays. */
     void kill() {
-        process.destroyForcibly().onExit().join();
+        server.kill();
     }
 
     void restart() throws IOException {
-        process = launch();
-        awaitReady();
+        server.restart();
     }
 
     @Override

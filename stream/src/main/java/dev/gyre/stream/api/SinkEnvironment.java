@@ -17,13 +17,14 @@ public final class SinkEnvironment {
      * and the clock stands still.
      */
     public static final SinkEnvironment UNKNOWN =
-            new SinkEnvironment("sink", Optional.empty(), false, false, OnError.FAIL, () -> 0);
+            new SinkEnvironment("sink", Optional.empty(), false, false, OnError.FAIL, 1, () -> 0);
 
     private final String name;
     private final Optional<String> clusterId;
     private final boolean isFresh;
     private final boolean isFromSavepoint;
     private final OnError onError;
+    private final double maxFailedShare;
     private final LongSupplier clock;
 
     /** What the program has asked for with {@code onError} directly before the sink. */
@@ -45,12 +46,14 @@ public final class SinkEnvironment {
             boolean isFresh,
             boolean isFromSavepoint,
             OnError onError,
+            double maxFailedShare,
             LongSupplier clock) {
         this.name = name;
         this.clusterId = clusterId;
         this.isFresh = isFresh;
         this.isFromSavepoint = isFromSavepoint;
         this.onError = onError;
+        this.maxFailedShare = maxFailedShare;
         this.clock = clock;
     }
 
@@ -92,6 +95,16 @@ public final class SinkEnvironment {
     }
 
     /**
+     * Returns the share of refused records above which the job must stop, or 1 if it has no
+     * {@linkplain dev.gyre.stream.Job.Flow#maxFailedShare limit}.
+     *
+     * @since 0.3.0
+     */
+    public double maxFailedShare() {
+        return maxFailedShare;
+    }
+
+    /**
      * Returns the time of the worker's monotonic clock in nanoseconds, which is virtual in a simulation. Only
      * differences have a meaning, and only within one writer's life. Call this on the worker's thread.
      */
@@ -101,31 +114,40 @@ public final class SinkEnvironment {
 
     /** Returns a copy with another {@link #name}. */
     public SinkEnvironment withName(String sink) {
-        return new SinkEnvironment(sink, clusterId, isFresh, isFromSavepoint, onError, clock);
+        return new SinkEnvironment(sink, clusterId, isFresh, isFromSavepoint, onError, maxFailedShare, clock);
     }
 
     /** Returns a copy with another {@link #clusterId}. */
     public SinkEnvironment withClusterId(String id) {
-        return new SinkEnvironment(name, Optional.of(id), isFresh, isFromSavepoint, onError, clock);
+        return new SinkEnvironment(name, Optional.of(id), isFresh, isFromSavepoint, onError, maxFailedShare, clock);
     }
 
     /** Returns a copy with another value of {@link #isFresh}. */
     public SinkEnvironment withFresh(boolean startsFromNothing) {
-        return new SinkEnvironment(name, clusterId, startsFromNothing, isFromSavepoint, onError, clock);
+        return new SinkEnvironment(name, clusterId, startsFromNothing, isFromSavepoint, onError, maxFailedShare, clock);
     }
 
     /** Returns a copy with another value of {@link #isFromSavepoint}. */
     public SinkEnvironment withSavepoint(boolean isRestoredFromOne) {
-        return new SinkEnvironment(name, clusterId, isFresh, isRestoredFromOne, onError, clock);
+        return new SinkEnvironment(name, clusterId, isFresh, isRestoredFromOne, onError, maxFailedShare, clock);
     }
 
     /** Returns a copy with another value of {@link #onError}. */
     public SinkEnvironment withOnError(OnError choice) {
-        return new SinkEnvironment(name, clusterId, isFresh, isFromSavepoint, choice, clock);
+        return new SinkEnvironment(name, clusterId, isFresh, isFromSavepoint, choice, maxFailedShare, clock);
     }
 
     /** Returns a copy whose {@link #nanoTime} comes from {@code nanoTime}. */
     public SinkEnvironment withClock(LongSupplier nanoTime) {
-        return new SinkEnvironment(name, clusterId, isFresh, isFromSavepoint, onError, nanoTime);
+        return new SinkEnvironment(name, clusterId, isFresh, isFromSavepoint, onError, maxFailedShare, nanoTime);
+    }
+
+    /**
+     * Returns a copy with another {@link #maxFailedShare}.
+     *
+     * @since 0.3.0
+     */
+    public SinkEnvironment withMaxFailedShare(double share) {
+        return new SinkEnvironment(name, clusterId, isFresh, isFromSavepoint, onError, share, clock);
     }
 }

@@ -107,10 +107,10 @@ public interface Source<T> {
     }
 
     /**
-     * Returns whether {@link #checkInputAtStart} has determined a starting position that would be another one at the next start,
-     * such as the current end of a topic, and that is not yet in a {@linkplain Partition#committed committed} snapshot.
-     * {@link dev.gyre.stream.LocalJob#start} takes snapshots of a durable job until this is false. The default implementation
-     * returns false.
+     * Returns whether this instance has a starting position that would be another one at the next start, such as the current
+     * end of a topic, and that is not yet in a {@linkplain Partition#committed committed} snapshot. While this is true, the job takes
+     * snapshots, {@link dev.gyre.stream.LocalJob#start} of a durable job does not return, and a node of a cluster is not ready.
+     * The method is called often, and must be cheap. The default implementation returns false.
      *
      * @since 0.3.0
      */

@@ -1,4 +1,4 @@
-/** Helpers for combining the promises of a node. They must be used on its thread. */
+/** Helpers for work that finishes later: the promises of a node, and the thread on which a sink commits. */
 @NullMarked
 package dev.gyre.stream.async;
 

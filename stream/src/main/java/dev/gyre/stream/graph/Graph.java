@@ -36,6 +36,7 @@ public final class Graph {
     private final ProgramBuilder program = new ProgramBuilder();
     private final List<Consumer<Types>> awaitingTypes = new ArrayList<>();
     private boolean isFinished;
+    private double maxFailedShare = 1;
 
     /**
      * Creates an empty graph.
@@ -77,6 +78,16 @@ public final class Graph {
     /** Declares that state stored under {@code name} is to be ignored on restore. */
     public void dropState(String name) {
         dropped.add(name);
+    }
+
+    /** Sets the share of failed records above which the job stops. */
+    public void setMaxFailedShare(double share) {
+        maxFailedShare = share;
+    }
+
+    /** Returns the share of failed records above which the job stops. It is final once the graph is finished. */
+    double maxFailedShare() {
+        return maxFailedShare;
     }
 
     /** Lets clients query the state of the operator with this name. */
@@ -169,7 +180,9 @@ public final class Graph {
         });
         var declaration = Declaration.SINK.identifiedBy(
                 sink.snapshotIdentity(), "its prepared output would be lost or committed to the wrong place");
-        return program.add(add(unique(name), new Vertex.Part.Writes(perWorker(sink), onError), input), declaration);
+        return program.add(
+                add(unique(name), new Vertex.Part.Writes(perWorker(sink), onError, this::maxFailedShare), input),
+                declaration);
     }
 
     /** Gives each worker its own copy of a sink that has captured an object which is not thread-safe. */

@@ -2,6 +2,7 @@ package dev.gyre.stream.graph;
 
 import dev.gyre.stream.api.NumberSink;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.codec.Types;
@@ -12,6 +13,7 @@ import dev.gyre.stream.state.StateBackend;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.DoubleSupplier;
 
 /**
  * A node of a job's graph. It is immutable except for its consumers, which are added while the graph is built.
@@ -48,7 +50,26 @@ public final class Vertex {
         record Applies(OperatorFactory factory) implements Part {}
 
         /** A sink, with what the program wants to happen to the records that it cannot write. */
-        record Writes(Sink<?> sink, OnError onError) implements Part {}
+        record Writes(Sink<?> sink, OnError onError, DoubleSupplier maxFailedShare) implements Part {
+            /** Returns a sink that opens writers with the job's limit on failed records. */
+            public Sink<?> limited() {
+                return limited(sink);
+            }
+
+            private <T> Sink<T> limited(Sink<T> original) {
+                return new Sink<>() {
+                    @Override
+                    public Writer<T> open(Context context) {
+                        return open(context, SinkEnvironment.UNKNOWN);
+                    }
+
+                    @Override
+                    public Writer<T> open(Context context, SinkEnvironment environment) {
+                        return original.open(context, environment.withMaxFailedShare(maxFailedShare.getAsDouble()));
+                    }
+                };
+            }
+        }
 
         /** A sink for unboxed numbers. */
         record WritesNumbers(NumberSink sink) implements Part {}

@@ -2,6 +2,12 @@ package dev.gyre.stream.io;
 
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.stream.store.FileStore;
+import dev.gyre.stream.store.StagedOutput;
+import dev.gyre.stream.store.StagedParts;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -34,6 +40,10 @@ import java.util.function.Function;
  * open files of a job that is closed or killed stay hidden until it resumes, so suspend a job to stop it for good. A job
  * that starts without its old state or a savepoint fails if the folder has files with its prefix.
  *
+ * <p>In a {@linkplain #of(String, OutputFormat) bucket}, and for a format with a {@linkplain OutputFormat#finisher finisher}, the bytes of
+ * open files are kept in the sub-folder {@code _gyre} and in snapshots, and the files are put together in the background. Their
+ * names end with a random part. A job cannot change between such a sink and one that appends to files under one sink's name.
+ *
  * <p>Instances are immutable: each setting returns a modified copy. All settings but the prefix may change when a job
  * resumes, and this sink may replace {@link TextFiles#transactional(Path, String)} with the same folder and prefix. If
  * the folder changes, files that are still hidden in the old one are copied to the new one.
@@ -41,12 +51,21 @@ import java.util.function.Function;
  * @param <T> the type of the records
  */
 public final class FileSink<T> implements Sink<T> {
-    private final OutputFolder output;
+    private final SnapshotLocation location;
+    private final PartFileNames names;
+    private final SinkFileSystem disk;
     private final PartLayout<T> layout;
     private final RollingPolicy policy;
 
-    private FileSink(OutputFolder output, PartLayout<T> layout, RollingPolicy policy) {
-        this.output = output;
+    private FileSink(
+            SnapshotLocation location,
+            PartFileNames names,
+            SinkFileSystem disk,
+            PartLayout<T> layout,
+            RollingPolicy policy) {
+        this.location = location;
+        this.names = names;
+        this.disk = disk;
         this.layout = layout;
         this.policy = policy;
     }
@@ -63,8 +82,31 @@ public final class FileSink<T> implements Sink<T> {
      *     sub-folders, and be shared by all nodes, because one worker may commit another's files.
      */
     public static <T> FileSink<T> of(Path folder, OutputFormat<? super T> format) {
+        return of(SnapshotLocation.of(folder), format);
+    }
+
+    /**
+     * Returns a sink that writes files below a prefix in a bucket, which needs the artifact {@code gyre-s3}. While the
+     * server is unavailable, the sink retries and applies backpressure.
+     *
+     * @param url such as {@code s3://lake/clicks}, in one of the forms that {@link SnapshotLocation} describes
+     * @throws IllegalArgumentException if the URL is invalid
+     * @since 0.3.0
+     */
+    public static <T> FileSink<T> of(String url, OutputFormat<? super T> format) {
+        return of(SnapshotLocation.of(url), format);
+    }
+
+    /**
+     * Returns a sink that writes files to a location, which may have {@linkplain SnapshotLocation#using credentials of its own}.
+     *
+     * @since 0.3.0
+     */
+    public static <T> FileSink<T> of(SnapshotLocation location, OutputFormat<? super T> format) {
         return new FileSink<>(
-                new OutputFolder(folder, new PartFileNames("part"), new SinkFileSystem()),
+                location,
+                new PartFileNames("part"),
+                new SinkFileSystem(),
                 new PartLayout<T>(format, checkSuffix(format.suffix()), Optional.empty(), List.of()),
                 RollingPolicy.DEFAULT);
     }
@@ -75,8 +117,7 @@ public final class FileSink<T> implements Sink<T> {
      * @throws IllegalArgumentException unless {@code prefix} consists of ASCII letters, digits and underscores
      */
     public FileSink<T> prefix(String prefix) {
-        return new FileSink<>(
-                new OutputFolder(output.path(), new PartFileNames(prefix), output.disk()), layout, policy);
+        return new FileSink<>(location, new PartFileNames(prefix), disk, layout, policy);
     }
 
     /**
@@ -97,8 +138,16 @@ public final class FileSink<T> implements Sink<T> {
         return suffix;
     }
 
-    /** Compresses the files. */
+    /**
+     * Compresses the files.
+     *
+     * @throws IllegalStateException if the format has a {@linkplain OutputFormat#finisher finisher}
+     */
     public FileSink<T> compressed(Compression compression) {
+        if (layout.format().finisher().isPresent()) {
+            throw new IllegalStateException("compressed: " + layout.suffix()
+                    + " files cannot be compressed as a whole; the format has its own compression");
+        }
         checkSuffix(compression.suffix());
         return with(new PartLayout<>(layout.format(), layout.suffix(), Optional.of(compression), layout.levels()));
     }
@@ -176,19 +225,25 @@ public final class FileSink<T> implements Sink<T> {
     }
 
     private FileSink<T> with(PartLayout<T> changed) {
-        return new FileSink<>(output, changed, policy);
+        return new FileSink<>(location, names, disk, changed, policy);
     }
 
     private FileSink<T> with(RollingPolicy changed) {
-        return new FileSink<>(output, layout, changed);
+        return new FileSink<>(location, names, disk, layout, changed);
     }
 
-    FileSink<T> on(SinkFileSystem disk) {
-        return new FileSink<>(new OutputFolder(output.path(), output.names(), disk), layout, policy);
+    FileSink<T> on(SinkFileSystem other) {
+        return new FileSink<>(location, names, other, layout, policy);
     }
 
-    OutputFolder output() {
-        return output;
+    /** Returns the folder, or empty for a bucket. */
+    Optional<OutputFolder> output() {
+        return location.folder().map(folder -> new OutputFolder(folder, names, disk));
+    }
+
+    /** Returns the folder if the sink appends directly to the files in it. */
+    private Optional<OutputFolder> appendedOutput() {
+        return output().filter(folder -> layout.format().finisher().isEmpty());
     }
 
     /**
@@ -202,17 +257,50 @@ public final class FileSink<T> implements Sink<T> {
 
     @Override
     public Writer<T> open(Context context, SinkEnvironment environment) {
+        var appended = appendedOutput();
+        if (appended.isEmpty()) {
+            return new RollingWriter<>(
+                    () -> new StagedParts(stagedOutput(), context, environment),
+                    UncheckedIOException::new,
+                    layout,
+                    policy,
+                    environment);
+        }
+        var output = appended.get();
         output.open(environment, !layout.levels().isEmpty());
-        return new RollingWriter<>(output, layout, policy, context, environment);
+        return new RollingWriter<>(
+                () -> new FolderParts(output, layout.fullSuffix(), context, environment),
+                e -> SinkFileSystem.failure(output.path(), "written to", e),
+                layout,
+                policy,
+                environment);
+    }
+
+    private StagedOutput stagedOutput() {
+        var own = FolderStore.at(location);
+        Function<String, FileStore> stores = url -> {
+            var stored = FolderStore.at(SnapshotLocation.resolve(url, Optional.of(location)));
+            return stored.place().equals(own.place()) ? own : stored; // the server may have a new address
+        };
+        var finisher = layout.format().finisher();
+        StagedOutput.Conversion conversion = finisher.isPresent() ? finisher.get()::finish : InputStream::transferTo;
+        return new StagedOutput(
+                own,
+                stores,
+                names.prefix(),
+                layout.fullSuffix(),
+                finisher.map(OutputFormat.Finisher::name).orElse(""),
+                conversion);
     }
 
     @Override
     public Optional<String> place() {
-        return output.place();
+        return output().flatMap(OutputFolder::place)
+                .or(() -> Optional.of("files \"" + names.prefix() + "\" in " + location));
     }
 
     @Override
     public Map<String, String> snapshotIdentity() {
-        return output.snapshotIdentity();
+        return appendedOutput().map(OutputFolder::snapshotIdentity).orElse(Map.of("connector", "staged files"));
     }
 }

@@ -1,10 +1,9 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.stream.store.PartStore;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -13,30 +12,27 @@ final class OpenPart {
     /** The size of a write: large enough to amortize the system call. */
     static final int BUFFER_BYTES = 64 << 10;
 
-    private final SinkFileSystem disk;
-    private final FileChannel channel;
+    private final PartStore.Part file;
     private final Optional<Compression> compression;
 
-    /** The stream of the bytes since the last sync, or null if there are none. */
-    private @Nullable OutputStream unsynced;
+    /** The stream of the bytes since the last flush, or null if there are none. */
+    private @Nullable OutputStream unflushed;
 
-    private boolean isClosed;
+    private boolean isDiscarded;
     private long plainBytes;
-    private long fileBytes;
 
-    OpenPart(SinkFileSystem disk, FileChannel channel, Optional<Compression> compression) {
-        this.disk = disk;
-        this.channel = channel;
+    OpenPart(PartStore.Part file, Optional<Compression> compression) {
+        this.file = file;
         this.compression = compression;
     }
 
     void append(byte[] bytes) throws IOException {
-        if (unsynced == null) {
-            var file = new ChannelStream();
-            unsynced = new BufferedOutputStream(
-                    compression.isPresent() ? compression.get().compress(file) : file, BUFFER_BYTES);
+        if (unflushed == null) {
+            var stream = new PartStream();
+            unflushed = new BufferedOutputStream(
+                    compression.isPresent() ? compression.get().compress(stream) : stream, BUFFER_BYTES);
         }
-        unsynced.write(bytes);
+        unflushed.write(bytes);
         plainBytes += bytes.length;
     }
 
@@ -45,30 +41,28 @@ final class OpenPart {
         return plainBytes;
     }
 
-    /** Makes the content durable and complete as it is, and returns the length of the file. */
-    long sync() throws IOException {
-        var stream = unsynced;
+    /** Passes all bytes on to the file, which is then complete as it is. */
+    void flush() throws IOException {
+        var stream = unflushed;
         if (stream != null) {
-            unsynced = null;
+            unflushed = null;
             stream.close();
-            disk.force(channel);
-        }
-        return fileBytes;
-    }
-
-    /** Closes the file, and discards the bytes that are still buffered. */
-    void close() throws IOException {
-        isClosed = true;
-        channel.close();
-        var stream = unsynced;
-        unsynced = null;
-        if (stream != null) {
-            stream.close(); // releases the native memory of a compressor
         }
     }
 
-    /** A view of the channel that leaves it open, and that discards bytes once the file is closed. */
-    private final class ChannelStream extends OutputStream {
+    void finish() throws IOException {
+        flush();
+        file.finish();
+    }
+
+    /** Discards the bytes that are still buffered, and releases the native memory of a compressor. */
+    void discard() throws IOException {
+        isDiscarded = true;
+        flush();
+    }
+
+    /** A view of the file that leaves it open. */
+    private final class PartStream extends OutputStream {
         @Override
         public void write(int b) throws IOException {
             write(new byte[] {(byte) b}, 0, 1);
@@ -76,9 +70,8 @@ final class OpenPart {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            if (!isClosed) {
-                disk.write(channel, ByteBuffer.wrap(bytes, offset, length));
-                fileBytes += length;
+            if (!isDiscarded) {
+                file.append(bytes, offset, length);
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.io;
 
+import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,15 +15,44 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class PlainOrGzipFileReader implements AutoCloseable {
     private static final int GZIP_MAGIC = 0x1F8B;
 
-    final FileChannel channel;
+    final Bytes channel;
 
-    private PlainOrGzipFileReader(FileChannel channel) {
+    /** The stored bytes of a file. */
+    interface Bytes extends Closeable {
+        /** Reads as {@link FileChannel#read(ByteBuffer, long)} does. */
+        int read(ByteBuffer buffer, long offset) throws IOException;
+
+        long size() throws IOException;
+    }
+
+    private record ChannelBytes(FileChannel channel) implements Bytes {
+        @Override
+        public int read(ByteBuffer buffer, long offset) throws IOException {
+            return channel.read(buffer, offset);
+        }
+
+        @Override
+        public long size() throws IOException {
+            return channel.size();
+        }
+
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
+    }
+
+    private PlainOrGzipFileReader(Bytes channel) {
         this.channel = channel;
     }
 
     /** Opens a file, detecting gzip from its first bytes rather than from its name. */
     static PlainOrGzipFileReader open(Path file) throws IOException {
-        var channel = FileChannel.open(file, StandardOpenOption.READ);
+        return of(new ChannelBytes(FileChannel.open(file, StandardOpenOption.READ)));
+    }
+
+    /** Returns the reader of stored bytes, which it owns. */
+    static PlainOrGzipFileReader of(Bytes channel) throws IOException {
         var first = ByteBuffer.allocate(2);
         boolean isGzip = channel.read(first, 0) == 2 && Short.toUnsignedInt(first.getShort(0)) == GZIP_MAGIC;
         return isGzip ? new Gzip(channel) : new Plain(channel);
@@ -60,7 +90,7 @@ abstract sealed class PlainOrGzipFileReader implements AutoCloseable {
 
     /** An uncompressed file. */
     private static final class Plain extends PlainOrGzipFileReader {
-        Plain(FileChannel channel) {
+        Plain(Bytes channel) {
             super(channel);
         }
 
@@ -94,7 +124,7 @@ abstract sealed class PlainOrGzipFileReader implements AutoCloseable {
         private long compressedAt;
         private boolean isCut;
 
-        Gzip(FileChannel channel) {
+        Gzip(Bytes channel) {
             super(channel);
         }
 

@@ -19,7 +19,7 @@ record PreparedPart(Path folder, String name, String target, long length) {
         return List.of(folder.toString(), name, target, length);
     }
 
-    /** Parses a committable of a {@link RollingWriter} or of a {@link PartFileWriter}, which implies {@code current}. */
+    /** Parses a committable of a {@link FolderParts} or of a {@link PartFileWriter}, which implies {@code current}. */
     static List<PreparedPart> parse(Object committable, Path current, PartFileNames names) {
         if (!(committable instanceof List<?> elements)) {
             throw foreign(committable, names);

@@ -36,7 +36,7 @@ public final class SharedFolders {
     public static Optional<Output> output(Sink<?> sink) {
         return switch (sink) {
             case TransactionalSink files -> Optional.of(new Output(files.output()));
-            case FileSink<?> files -> Optional.of(new Output(files.output()));
+            case FileSink<?> files -> files.output().map(Output::new);
             default -> Optional.empty();
         };
     }

@@ -70,7 +70,7 @@ public final class TextFiles implements Source<String> {
      */
     public static final int MAX_LINE_BYTES = 16 << 20;
 
-    private static final FileFormat<String> LINES = () -> (text, out) -> out.emit(text.content());
+    static final FileFormat<String> LINES = () -> (text, out) -> out.emit(text.content());
 
     private final FileOptions options;
     private final FileSource<String> lines;

@@ -56,6 +56,9 @@ final class NodeHealth {
         if (!supervisor.isRegistered()) {
             return isolation().or(() -> Optional.of("the node's worker is not registered yet"));
         }
+        if (supervisor.hasUnsavedStart()) {
+            return Optional.of("no snapshot has the starting positions of the sources yet");
+        }
         int worker = supervisor.id();
         var program = ProgramStatus.stateOf(worker, state);
         wasCurrent |= state.hasCurrentProgram(worker) && state.hasSnapshotProgram(worker);

@@ -44,7 +44,8 @@ final class OutputFolders {
         this.nodes = nodes;
         this.workerId = workerId;
         for (var vertex : settings.plan().vertices()) {
-            if (!settings.startsTogether() && vertex.part() instanceof Vertex.Part.Writes(var sink, var onError)) {
+            if (!settings.startsTogether()
+                    && vertex.part() instanceof Vertex.Part.Writes(var sink, var onError, var maxFailedShare)) {
 
                 SharedFolders.output(sink).ifPresent(output -> bySink.put(vertex.name(), output));
             }

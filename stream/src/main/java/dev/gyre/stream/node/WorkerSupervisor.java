@@ -210,6 +210,10 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         return isLeaving;
     }
 
+    boolean hasUnsavedStart() {
+        return worker != null && worker.hasUnsavedStart();
+    }
+
     boolean isRegistered() {
         return incarnation.isRegistered();
     }

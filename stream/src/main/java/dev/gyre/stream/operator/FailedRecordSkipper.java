@@ -6,8 +6,11 @@ import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.TransientFailure;
+import dev.gyre.stream.errors.FailureShare;
 import dev.gyre.stream.exchange.Numbers;
 import dev.gyre.stream.state.DisplayText;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
@@ -28,11 +31,12 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
     /** The wrapper that marks a failed record until it reaches the {@link FailureBranch}. */
     record Failed(FailedRecord<Object> record) {}
 
-    private FailedRecordSkipper(Operator guarded, Operator downstream, boolean guardsSink, boolean diverts) {
+    private FailedRecordSkipper(
+            Operator guarded, Operator downstream, boolean guardsSink, boolean diverts, FailureShare share) {
         super(guarded);
         this.downstream = downstream;
         this.guardsSink = guardsSink;
-        this.failures = new FailureCount(diverts);
+        this.failures = new FailureCount(diverts, share);
     }
 
     /**
@@ -41,13 +45,13 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
      * @param downstream the operator that follows {@code guarded}
      * @param diverts whether failed records are passed downstream rather than dropped
      */
-    public static FailedRecordSkipper of(Operator guarded, Operator downstream, boolean diverts) {
-        return new FailedRecordSkipper(guarded, downstream, false, diverts);
+    public static FailedRecordSkipper of(Operator guarded, Operator downstream, boolean diverts, FailureShare share) {
+        return new FailedRecordSkipper(guarded, downstream, false, diverts, share);
     }
 
     /** Guards a sink and the operators leading to it, none of which calls a user function. */
-    public static FailedRecordSkipper ofSink(Operator downstream, boolean diverts) {
-        return new FailedRecordSkipper(downstream, downstream, true, diverts);
+    public static FailedRecordSkipper ofSink(Operator downstream, boolean diverts, FailureShare share) {
+        return new FailedRecordSkipper(downstream, downstream, true, diverts, share);
     }
 
     /** Returns the value that stands for a failed record on its way to a {@link JoinFilter}. */
@@ -69,6 +73,7 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
 
     @Override
     public void record(Object key, int hash, Object value, long time) {
+        failures.share.add(1);
         try {
             next.record(key, hash, value, time);
         } catch (RecordFailure failure) {
@@ -87,7 +92,7 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
             throw RecordFailure.attributedTo(this, failure);
         }
         var failed = new FailedRecord<>(failure.record(), failure.thrown());
-        failures.add(failed);
+        failures.add(this, failed);
         if (failures.diverts) {
             downstream.record(key, hash, new Failed(failed), time);
         }
@@ -107,6 +112,11 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
     @Override
     public Optional<Notice> notice() {
         return failures.notice();
+    }
+
+    @Override
+    public List<Notice> notices() {
+        return failures.notices();
     }
 
     @Override
@@ -132,16 +142,31 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
     /** The number of failed records and a description of the last one, for the job's status. */
     private static final class FailureCount {
         final boolean diverts;
+        final FailureShare share;
         private long count;
         private String last = "";
 
-        FailureCount(boolean diverts) {
+        FailureCount(boolean diverts, FailureShare share) {
+            this.share = share;
             this.diverts = diverts;
         }
 
-        void add(FailedRecord<Object> failed) {
+        void add(Operator guard, FailedRecord<Object> failed) {
+            try {
+                share.fail(failed.exception());
+            } catch (PermanentFailure e) {
+                throw RecordFailure.of(guard, failed.record(), e);
+            }
             count++;
             last = DisplayText.of(failed.record()) + "\", " + DisplayText.of(failed.exception());
+        }
+
+        List<Notice> notices() {
+            var all = new ArrayList<>(notice().stream().toList());
+            share.ifNearlyAll()
+                    .ifPresent(summary -> all.add(new Notice(
+                            0, "fails for nearly all records: " + summary + ". Check the program and its input")));
+            return all;
         }
 
         long diverted() {
@@ -165,15 +190,16 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
     public static final class JoinFilter extends Operator implements NoticeSource {
         private final FailureCount failures;
 
-        public JoinFilter(Operator next, boolean diverts) {
+        public JoinFilter(Operator next, boolean diverts, FailureShare share) {
             super(next);
-            this.failures = new FailureCount(diverts);
+            this.failures = new FailureCount(diverts, share);
         }
 
         @Override
         public void record(Object key, int hash, Object value, long time) {
+            failures.share.add(1);
             if (value instanceof Failed(var failed)) {
-                failures.add(failed);
+                failures.add(this, failed);
                 if (!failures.diverts) {
                     return;
                 }
@@ -184,6 +210,11 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
         @Override
         public Optional<Notice> notice() {
             return failures.notice();
+        }
+
+        @Override
+        public List<Notice> notices() {
+            return failures.notices();
         }
 
         @Override
@@ -201,13 +232,14 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
     public static final class SourceGuard extends Operator implements NoticeSource {
         private final FailureCount failures;
 
-        public SourceGuard(Operator next, boolean diverts) {
+        public SourceGuard(Operator next, boolean diverts, FailureShare share) {
             super(next);
-            this.failures = new FailureCount(diverts);
+            this.failures = new FailureCount(diverts, share);
         }
 
         @Override
         public void record(Object key, int hash, Object value, long time) {
+            failures.share.add(1);
             next.record(key, hash, value, time);
         }
 
@@ -217,7 +249,8 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
                 throw RecordFailure.of(this, input, cause);
             }
             var failed = new FailedRecord<Object>(input, cause);
-            failures.add(failed);
+            failures.share.add(1);
+            failures.add(this, failed);
             if (failures.diverts) {
                 next.record(NO_KEY, 0, new Failed(failed), NO_TIME);
             }
@@ -226,6 +259,11 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
         @Override
         public Optional<Notice> notice() {
             return failures.notice();
+        }
+
+        @Override
+        public List<Notice> notices() {
+            return failures.notices();
         }
 
         @Override

@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The objects below one prefix of an object store, as far as snapshots need them. The artifact {@code gyre-s3}
+ * The objects below one prefix of an object store, as far as snapshots and files need them. The artifact {@code gyre-s3}
  * implements this interface, and applications do not call it.
  *
  * <p>All methods block, and may be called from several threads at a time. Names are relative to the prefix. Reads and
  * listings must reflect all writes that have returned. An implementation retries briefly, and then throws an
  * {@link dev.gyre.core.RpcError} whose text says what failed, where, and what to do. The error must be
- * {@linkplain dev.gyre.core.RpcError#isDefinite definite} only if the request had no effect.
+ * {@linkplain dev.gyre.core.RpcError#isDefinite definite} only if the request had no effect. Its code is
+ * {@link dev.gyre.core.ErrorCode#TIMEOUT} if the server is unavailable, so that the same request may succeed later.
  */
 public interface Bucket {
     /** A factory of buckets, which is found through {@link java.util.ServiceLoader}. */
@@ -36,6 +37,15 @@ public interface Bucket {
      * @param id the server's id of the upload
      */
     record Upload(String name, String id) {}
+
+    /**
+     * An object in a listing.
+     *
+     * @param size its length in bytes
+     * @param tag changes when its content does
+     * @since 0.3.0
+     */
+    record Entry(String name, long size, String tag) {}
 
     /** Returns a whole object, or empty if it does not exist. */
     Optional<Tagged> get(String name);
@@ -68,6 +78,26 @@ public interface Bucket {
 
     /** Returns the names of the objects directly below the prefix, in ascending order. */
     List<String> list();
+
+    /**
+     * Returns the objects whose names begin with {@code start}, in any order.
+     *
+     * @param isRecursive whether to include those whose names have a slash after {@code start}
+     * @since 0.3.0
+     */
+    default List<Entry> entries(String start, boolean isRecursive) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot hold the files of sources and sinks");
+    }
+
+    /**
+     * Returns a range within a listed object, or empty if the object has been deleted or replaced.
+     *
+     * @param length at least 1
+     * @since 0.3.0
+     */
+    default Optional<byte[]> readEntry(Entry object, long offset, int length) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot hold the files of sources and sinks");
+    }
 
     /** Begins a multipart upload. */
     Upload beginUpload(String name);

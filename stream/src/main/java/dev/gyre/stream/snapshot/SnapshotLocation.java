@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of snapshots, or of one savepoint, outside the nodes of a job: a prefix in an S3-compatible bucket, or a
- * shared folder.
+ * The place of snapshots, of one savepoint, or of the files of a source or a sink: a prefix in an S3-compatible bucket,
+ * or a shared folder.
  *
  * <pre>{@code
  * Job durable = job.snapshotsIn(SnapshotLocation.of("s3://my-bucket/production"));
@@ -151,7 +151,7 @@ public final class SnapshotLocation {
 
     /** The message does not repeat the URL, because an invalid one may hold a secret. */
     private static IllegalArgumentException invalid(String reason) {
-        return new IllegalArgumentException("invalid snapshot location: " + reason);
+        return new IllegalArgumentException("invalid location: " + reason);
     }
 
     /**

@@ -367,7 +367,7 @@ public record OperatorChain(
                     chain.byVertex.put(vertex.id(), operator);
                     yield operator;
                 }
-                case Vertex.Part.Writes(var sink, var onError) -> open(vertex, sink, onError, chain);
+                case Vertex.Part.Writes writes -> open(vertex, writes.limited(), writes.onError(), chain);
                 case Vertex.Part.WritesNumbers(var sink) ->
                     new NumberSinkOperator(open(vertex, sink, OnError.FAIL, chain));
                 case Vertex.Part.Exchanges exchange -> exchange(consumer, chain);

@@ -426,4 +426,9 @@ public final class PartitionReaders {
         }
         open.clear();
     }
+
+    /** Returns whether the source has a starting position that no committed snapshot contains. */
+    boolean hasUnsavedStart() {
+        return source.hasUnsavedStart();
+    }
 }

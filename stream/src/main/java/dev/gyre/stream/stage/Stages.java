@@ -144,6 +144,16 @@ public final class Stages {
         return most;
     }
 
+    /** Returns whether a source would start at another place if the job failed now. */
+    public boolean hasUnsavedStart() {
+        for (int i = 0; i < sources.size(); i++) {
+            if (sources.get(i).partitions().hasUnsavedStart()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Returns and resets the time that the stages have spent handing over state. */
     public long takeHandOverNanos() {
         return exchanges.stream().mapToLong(ExchangeStage::takeHandOverNanos).sum();

@@ -1,5 +1,6 @@
 package dev.gyre.stream.testing;
 
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.writeahead.WriteAheadWriter;
 import java.util.ArrayList;
@@ -7,12 +8,16 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The situations through which {@link SinkKit#checkExactlyOnce} takes a sink. Each begins and ends with two workers. */
 final class ExactlyOnceCheck<T> {
     private static final Logger log = LoggerFactory.getLogger(ExactlyOnceCheck.class);
+
+    /** More than the last snapshot holds the output of, so that a sink cannot repair the loss from it by chance. */
+    private static final int LOST_SNAPSHOTS = 3;
 
     private final SinkKit<T> kit;
     private final IntFunction<T> records;
@@ -37,6 +42,40 @@ final class ExactlyOnceCheck<T> {
         if (kit.writers().getFirst() instanceof WriteAheadWriter) {
             copyFromSavepoint(sink);
         }
+    }
+
+    /** Plays the situation of {@link SinkKit#checkLoss}, with any number of workers. */
+    void loss(Supplier<Runnable> backUp, boolean isIdle) {
+        commitAndSettle(true);
+        var restore = backUp.get();
+        for (int i = 0; i < LOST_SNAPSHOTS; i++) {
+            commitAndSettle(true);
+        }
+        if (isIdle) {
+            kit.finish();
+            commitAndSettle(false);
+            commitAndSettle(false);
+        }
+        restore.run();
+        try {
+            kit.crash();
+            kit.settle();
+        } catch (RuntimeException e) {
+            if (PermanentFailure.in(e).isEmpty()) {
+                throw new AssertionError("a loss of output must fail the job for good, with a PermanentFailure", e);
+            }
+            return;
+        }
+        expect("after its destination has lost output, which it must report or write again");
+    }
+
+    private void commitAndSettle(boolean hasRecords) {
+        if (hasRecords) {
+            write();
+        }
+        commit();
+        kit.tell();
+        kit.settle();
     }
 
     private void abortedSnapshot() {

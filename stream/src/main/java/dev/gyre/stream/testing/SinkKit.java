@@ -1,10 +1,12 @@
 package dev.gyre.stream.testing;
 
 import dev.gyre.stream.api.PendingOutput;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkNotice;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.stream.io.FileSink;
 import dev.gyre.stream.writeahead.WriteAheadWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * A test harness that drives the writers of a {@link Sink} through snapshots and crashes.
@@ -43,7 +46,7 @@ import java.util.function.IntFunction;
  * receives them. The kit does not replay records after a crash: the test writes them again.
  *
  * <p>{@link #checkExactlyOnce} runs a sink through all these situations and more. The kit waits for the background
- * thread of a {@link WriteAheadWriter} wherever a job would; for other writers that commit in the background, call
+ * thread of a {@link WriteAheadWriter} or a {@link FileSink} wherever a job would; for other writers that commit in the background, call
  * {@link #settle}. This class is not thread-safe.
  *
  * @param <T> the type of the records
@@ -133,6 +136,43 @@ public final class SinkKit<T> implements AutoCloseable {
         }
     }
 
+    /**
+     * Checks that a sink notices when its destination loses output that it has confirmed, as in a failover to an asynchronous
+     * replica. The kit lets the destination fall back by several snapshots, and restarts from the last one, which still holds output.
+     * The sink must then throw a {@link PermanentFailure}, or make all records visible again.
+     *
+     * @param sink a sink whose destination is empty, and whose committables have built-in types
+     * @param records returns a different record for each number from 0 on
+     * @param visible reads the records that are visible in the destination, in any order
+     * @param backUp notes the present content of the destination, and returns an action that restores it
+     * @throws AssertionError if the sink continues without the lost records
+     * @since 0.3.0
+     */
+    public static <T> void checkLoss(
+            Sink<T> sink,
+            IntFunction<T> records,
+            Callable<? extends Collection<T>> visible,
+            Supplier<Runnable> backUp) {
+        try (var kit = of(sink)) {
+            new ExactlyOnceCheck<>(kit, records, visible).loss(backUp, false);
+        }
+    }
+
+    /**
+     * Checks as {@link #checkLoss} does, but restarts from a snapshot that was taken after all output had been committed.
+     *
+     * @since 0.3.0
+     */
+    public static <T> void checkLossWhileIdle(
+            Sink<T> sink,
+            IntFunction<T> records,
+            Callable<? extends Collection<T>> visible,
+            Supplier<Runnable> backUp) {
+        try (var kit = of(sink)) {
+            new ExactlyOnceCheck<>(kit, records, visible).loss(backUp, true);
+        }
+    }
+
     /** Registers records, enums or sealed interfaces that occur in committables, and returns this kit. */
     public SinkKit<T> types(Class<?>... more) {
         types = types.with(more);
@@ -219,8 +259,12 @@ public final class SinkKit<T> implements AutoCloseable {
         return writer.hasArrived() && writer.hasShown();
     }
 
-    private void settleWriteAheadWriters() {
-        writers.stream().filter(WriteAheadWriter.class::isInstance).forEach(SinkKit::settle);
+    private boolean hasKnownThread(Sink.Writer<T> writer) {
+        return writer instanceof WriteAheadWriter || sink instanceof FileSink;
+    }
+
+    private void settleKnownThreads() {
+        writers.stream().filter(this::hasKnownThread).forEach(SinkKit::settle);
     }
 
     private static void await(BooleanSupplier condition) {
@@ -261,7 +305,7 @@ public final class SinkKit<T> implements AutoCloseable {
      * {@link #tell} is called.
      */
     public void commit() {
-        settleWriteAheadWriters();
+        settleKnownThreads();
         committed = prepared;
         environment = environment.withFresh(false).withSavepoint(false);
     }
@@ -275,7 +319,7 @@ public final class SinkKit<T> implements AutoCloseable {
         for (; inheritedInSnapshot > 0; inheritedInSnapshot--) {
             writers.getFirst().commit(read(inherited.removeFirst()));
         }
-        settleWriteAheadWriters();
+        settleKnownThreads();
     }
 
     /** Takes a complete snapshot: calls {@link #prepare}, {@link #commit} and {@link #tell}. */
@@ -290,9 +334,9 @@ public final class SinkKit<T> implements AutoCloseable {
      * committables of the last committed snapshot are distributed among the new writers.
      */
     public void crash(int workers) {
-        writers.stream().filter(WriteAheadWriter.class::isInstance).forEach(abandoned::add);
+        writers.stream().filter(this::hasKnownThread).forEach(abandoned::add);
         open(workers);
-        settleWriteAheadWriters();
+        settleKnownThreads();
     }
 
     /** Crashes as {@link #crash(int)} does, and restarts with the same number of writers. */
@@ -308,7 +352,7 @@ public final class SinkKit<T> implements AutoCloseable {
         writers.forEach(Sink.Writer::close);
         sink = changed;
         open(workerCount);
-        settleWriteAheadWriters();
+        settleKnownThreads();
     }
 
     /**

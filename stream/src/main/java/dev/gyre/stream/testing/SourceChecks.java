@@ -102,6 +102,40 @@ record SourceChecks<T>(RestartableSource<T> partitions) {
         requireNothingSkipped(partitions, "the data has been replaced");
     }
 
+    void loss(Runnable lose) {
+        drainBeforeRestart();
+        var warnings = partitions.warnings();
+        lose.run();
+        boolean hasFailed = fails(() -> {
+            partitions.find();
+            drain(partitions);
+        });
+        require(
+                hasFailed || !warnings.containsAll(partitions.warnings()),
+                "input has been lost, and the source has continued without an exception or a warning");
+    }
+
+    void start(Runnable append, Source<T> restarted) {
+        drain(partitions);
+        partitions.closeAll();
+        append.run();
+        var resumed = partitions.handOver(restarted, true);
+        try {
+            patience()
+                    .await(
+                            () -> {
+                                drain(resumed);
+                                return resumed.inputs() > 0;
+                            },
+                            () ->
+                                    "the records that were appended after the first start have been skipped: the positions "
+                                            + partitions.positions() + " must say where the source began");
+        } finally {
+            resumed.closeAll();
+            partitions.received.addAll(resumed.received);
+        }
+    }
+
     void otherInput(Source<T> other) {
         drainBeforeRestart();
         if (!isRefused(other)) {

@@ -240,6 +240,30 @@ public final class SourceKit<T> implements AutoCloseable {
     }
 
     /**
+     * Checks that input which is lost while the job is stopped does not go unnoticed. The kit reads everything, closes the
+     * partitions, has input lost, and resumes. The source must then throw, or return a warning.
+     *
+     * @param lose adds records and makes some of them unreadable, for example by retention
+     * @since 0.3.0
+     */
+    public void checkLoss(Runnable lose) {
+        checks.loss(lose);
+    }
+
+    /**
+     * Checks that a source which starts at the present end of its input stores that place, even before it has emitted anything.
+     * The kit waits until the source has caught up, closes the partitions, has records appended, and resumes from the same positions in
+     * another process. The records must be emitted.
+     *
+     * @param append adds records
+     * @param restarted another instance of the source, with the same settings
+     * @since 0.3.0
+     */
+    public void checkStartIsKept(Runnable append, Source<T> restarted) {
+        checks.start(append, restarted);
+    }
+
+    /**
      * Checks that this source's positions are not applied to the input of a source that is configured differently. Either
      * the {@linkplain Source#snapshotIdentity identities} must differ, or {@code other} must behave as described at
      * {@link #checkReplacement}.

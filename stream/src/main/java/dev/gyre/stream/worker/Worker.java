@@ -227,7 +227,13 @@ public final class Worker {
 
     /** Returns how urgently the sinks need a snapshot. */
     public PendingOutput pendingOutput() {
-        return stages.pendingOutput();
+        var pending = stages.pendingOutput();
+        return pending == PendingOutput.NONE && hasUnsavedStart() ? PendingOutput.SOME : pending;
+    }
+
+    /** Returns whether a source would start at another place if the job failed now. That calls for a snapshot as output does. */
+    public boolean hasUnsavedStart() {
+        return stages.hasUnsavedStart();
     }
 
     /** Returns when the worker needs a step even if nothing arrives, or {@link Long#MAX_VALUE} if it does not. */

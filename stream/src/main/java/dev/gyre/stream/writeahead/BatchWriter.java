@@ -36,14 +36,27 @@ final class BatchWriter<R> {
         return covers(destination.mark(batch), batch);
     }
 
-    /** Writes those records of a batch that have not been written yet. */
-    void write(StoredBatch batch) {
+    /** Fails unless the destination still has a batch that it has confirmed. */
+    void verify(StoredBatch batch) {
+        mark = destination.mark(batch);
+        if (!covers(mark, batch)) {
+            throw lost(batch, batch.number());
+        }
+    }
+
+    /**
+     * Writes those records of a batch that have not been written yet.
+     *
+     * @param isFromSavepoint whether the destination may be another one than that of the earlier batches
+     */
+    void write(StoredBatch batch, boolean isFromSavepoint) {
         boolean isOwn = batch.writer().equals(destination.writer());
         if (!isOwn && isWritten(batch)) {
             return;
         }
         mark = isOwn ? ownMark : destination.takeOver(batch);
-        if (mark != 0 && !mayHaveGaps && order(mark) < order(batch.number() - 1)) {
+        boolean mayLackMark = isFromSavepoint || !destination.keepsMarks();
+        if ((mark != 0 || !mayLackMark) && !mayHaveGaps && order(mark) < order(batch.number() - 1)) {
             throw lost(batch, batch.number() - 1);
         }
         while (!covers(mark, batch) && !writeRest(batch)) {

@@ -52,6 +52,17 @@ public interface Destination<R> {
     long mark(StoredBatch batch);
 
     /**
+     * Returns whether a mark stays for as long as the records do, so that a missing one proves a loss. Each snapshot then
+     * records the last mark, and each start checks it, even if nothing is left to write. The default is false, for
+     * marks that expire or are {@linkplain #retire retired}.
+     *
+     * @since 0.3.0
+     */
+    default boolean keepsMarks() {
+        return false;
+    }
+
+    /**
      * Prepares to write a batch of another writer that {@link #mark} has shown to be incomplete, and returns the mark. A
      * destination that cannot compare the mark in {@link #commit} must fence all other writers of this mark first. The
      * default implementation calls {@link #mark}.

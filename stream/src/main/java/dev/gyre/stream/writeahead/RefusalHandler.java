@@ -4,6 +4,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkEnvironment.OnError;
 import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.errors.FailureShare;
 import java.util.AbstractList;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -37,7 +38,9 @@ public final class RefusalHandler<R> {
     private final WriteAheadOptions<R> options;
     private final Function<? super R, String> describe;
     private volatile Optional<SinkNotice> notice = Optional.empty();
+    private final FailureShare share;
     private long count;
+    private String lastRefusal = "";
 
     /**
      * An atomic write of a part of a list.
@@ -66,6 +69,7 @@ public final class RefusalHandler<R> {
         this.environment = environment;
         this.options = options;
         this.describe = describe;
+        this.share = new FailureShare(environment.name(), environment.maxFailedShare());
     }
 
     /**
@@ -82,6 +86,7 @@ public final class RefusalHandler<R> {
     public boolean write(String id, String target, List<R> records, int from, Attempt<R> attempt) {
         var refused = new TreeMap<Integer, RefusedRecord<R>>();
         var ends = new ArrayDeque<>(List.of(records.size()));
+        int counted = from;
         for (int start = from; !ends.isEmpty(); ) {
             int end = ends.element();
             var leftOut = refused.subMap(start, end);
@@ -94,12 +99,14 @@ public final class RefusalHandler<R> {
                 start = ends.pop();
             } catch (RefusalException e) {
                 var culprits = culprits(e, part, target);
-                culprits.forEach((inPart, cause) -> {
-                    int index = part.indexInWhole(inPart);
-                    var record = new RefusedRecord<>(id + "/" + index, target, records.get(index), cause);
+                for (var culprit : culprits.entrySet()) {
+                    int index = part.indexInWhole(culprit.getKey());
+                    var record = new RefusedRecord<>(id + "/" + index, target, records.get(index), culprit.getValue());
+                    share.add(Math.max(0, index - counted));
+                    counted = Math.max(counted, index + 1);
                     handle(record);
                     refused.put(index, record);
-                });
+                }
                 // Ending the next attempt at the last culprit keeps its predecessors from being sent again and again.
                 int next = culprits.isEmpty() ? (start + end) >>> 1 : part.indexInWhole(culprits.lastKey()) + 1;
                 if (next < end) {
@@ -107,7 +114,29 @@ public final class RefusalHandler<R> {
                 }
             }
         }
+        countAccepted(records.size() - counted);
         return true;
+    }
+
+    /**
+     * Counts records that the destination has accepted, for the share of refused ones. Only a writer that calls {@link #handle} itself needs this.
+     *
+     * @since 0.3.0
+     */
+    public void countAccepted(int records) {
+        share.add(records);
+        if (count > 0) {
+            updateNotice();
+        }
+    }
+
+    private void updateNotice() {
+        var nearlyAll =
+                share.ifNearlyAll().map(summary -> ", including " + summary).orElse("");
+        notice = Optional.of(new SinkNotice(
+                count,
+                "were refused and " + (diverts() ? "diverted" : "skipped") + nearlyAll + ", most recently "
+                        + lastRefusal));
     }
 
     /** Returns the records that are known to have caused a refusal, by their index in the part. */
@@ -131,7 +160,7 @@ public final class RefusalHandler<R> {
      * Applies the program's choice to a refused record, and counts it. If this method returns, the caller must store the
      * dead letter if there are any, and continue without the record.
      *
-     * @throws PermanentFailure if the program has not chosen to continue
+     * @throws PermanentFailure if the program has not chosen to continue, or too many records have been refused
      */
     public void handle(RefusedRecord<R> refused) {
         var what = describe.apply(refused.record()) + ": " + refused.reason();
@@ -141,9 +170,12 @@ public final class RefusalHandler<R> {
                     "cannot write to " + refused.target() + ", which refuses " + what + ". " + advice(),
                     refused.cause());
         }
+        share.add(1);
+        share.fail(refused.cause());
         options.handler().ifPresent(handler -> handler.accept(refused));
-        var outcome = diverts() ? "diverted" : "skipped";
-        notice = Optional.of(new SinkNotice(++count, "were refused and " + outcome + ", most recently " + what));
+        count++;
+        lastRefusal = what;
+        updateNotice();
     }
 
     /** Returns whether a refused record fails the job. */

@@ -14,7 +14,7 @@ import java.util.function.Function;
  * @param number the position among that writer's batches, from 1 to {@link Integer#MAX_VALUE}; there may be gaps
  * @param target the {@linkplain Destination#target place} that the records were prepared for
  * @param layout the {@linkplain RecordBuffer#layout description} of the pieces
- * @param records the number of records
+ * @param records the number of records; 0 if the batch has been written, and the snapshot only records that
  * @param pieces the records, as {@link RecordBuffer#take} returned them; the arrays must not be modified
  */
 public record StoredBatch(

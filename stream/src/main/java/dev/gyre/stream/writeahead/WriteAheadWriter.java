@@ -5,6 +5,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.async.CommitThread;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -63,12 +64,32 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
     /** The batches of committed snapshots that are not known to be written, in order. */
     private final ArrayDeque<Queued> queued = new ArrayDeque<>();
 
+    /** The batch that was written last, without its records. A destination that has it also has the earlier ones. */
+    private Optional<StoredBatch> lastWritten = Optional.empty();
+
     private int bufferedRecords;
     private long preparedBytes;
     private long queuedBytes;
     private long lastNumber;
 
     private record Queued(StoredBatch batch, boolean isFromSavepoint, long task) {}
+
+    private record Lifecycle(Destination<?> destination) implements CommitThread.Destination {
+        @Override
+        public void idle() {
+            destination.idle();
+        }
+
+        @Override
+        public void abandon() {
+            destination.abandon();
+        }
+
+        @Override
+        public void close(boolean isComplete) {
+            destination.close(isComplete);
+        }
+    }
 
     private <R> WriteAheadWriter(
             SinkEnvironment environment,
@@ -82,7 +103,7 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
         this.destination = destination;
         this.refusals = handler;
         this.batches = new BatchWriter<>(destination, handler);
-        this.thread = new CommitThread(sink, destination);
+        this.thread = new CommitThread(sink, new Lifecycle(destination));
         this.opening = thread.submit(destination::open);
     }
 
@@ -165,6 +186,7 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
         // After a recovery, a savepoint's batch would pass for this job's, and the original's mark would be retired.
         queued.stream().filter(one -> !one.isFromSavepoint()).forEach(one -> all.add(one.batch()));
         all.addAll(prepared.values());
+        lastWritten.ifPresent(all::addFirst);
         retirement.prepared(snapshot, all);
         return all.isEmpty() ? Optional.empty() : Optional.of(StoredBatch.toCommittable(all));
     }
@@ -174,7 +196,7 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
         var due = prepared.headMap(snapshot, true).values();
         for (var batch : due) {
             preparedBytes -= batch.bytes();
-            queue(batch, false, () -> batches.write(batch));
+            queue(batch, false, () -> batches.write(batch, false));
         }
         due.clear();
         retirement.committed(
@@ -186,8 +208,12 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
     @Override
     public void commit(Object committable) {
         for (var batch : read(committable)) {
-            retirement.inherited(batch.writer());
-            queue(batch, false, () -> batches.write(batch));
+            if (batch.records() > 0) {
+                retirement.inherited(batch.writer());
+                queue(batch, false, () -> batches.write(batch, false));
+            } else if (batch.target().equals(destination.target())) {
+                queue(batch, false, () -> batches.verify(batch));
+            }
         }
     }
 
@@ -202,7 +228,9 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
     private void adopt(Object committable) {
         long startNanos = System.nanoTime();
         for (var batch : read(committable)) {
-            queue(batch, true, () -> writeAfterOriginal(batch, startNanos));
+            if (batch.records() > 0) {
+                queue(batch, true, () -> writeAfterOriginal(batch, startNanos));
+            }
         }
     }
 
@@ -215,7 +243,7 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
                 throw new CancellationException("closed while waiting for the original job to write " + batch);
             }
         }
-        batches.write(batch);
+        batches.write(batch, true);
     }
 
     private void queue(StoredBatch batch, boolean isFromSavepoint, Runnable write) {
@@ -242,7 +270,13 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
 
     private void dropWritten() {
         while (!queued.isEmpty() && thread.hasFinished(queued.element().task())) {
-            queuedBytes -= queued.remove().batch().bytes();
+            var written = queued.remove();
+            var batch = written.batch();
+            queuedBytes -= batch.bytes();
+            if (destination.keepsMarks() && !written.isFromSavepoint()) {
+                lastWritten = Optional.of(
+                        new StoredBatch(batch.writer(), batch.number(), batch.target(), batch.layout(), 0, List.of()));
+            }
         }
     }
 

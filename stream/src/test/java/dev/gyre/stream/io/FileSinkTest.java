@@ -18,8 +18,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.zip.GZIPInputStream;
@@ -359,5 +362,25 @@ class FileSinkTest {
             kit.snapshot();
         }
         assertThat(folder).isEmptyDirectory();
+    }
+
+    @Test
+    void lossOfOpenFilesIsNoticed(@TempDir Path volume) {
+        SinkKit.checkLoss(
+                FileSink.<String>lines(volume),
+                number -> "record " + number,
+                List::of,
+                () -> () -> Arrays.stream(Objects.requireNonNull(volume.toFile().listFiles()))
+                        .forEach(file -> assertThat(file.delete()).isTrue()));
+    }
+
+    @Test
+    void kitNoticesASinkThatIgnoresALoss() {
+        var stored = new ArrayList<String>();
+        Sink<String> trusting = context -> (value, time) -> stored.add(value);
+        assertThatThrownBy(() ->
+                        SinkKit.checkLoss(trusting, number -> "record " + number, () -> stored, () -> stored::clear))
+                .isInstanceOf(AssertionError.class)
+                .hasMessageContaining("has lost output");
     }
 }

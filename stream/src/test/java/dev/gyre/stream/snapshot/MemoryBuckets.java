@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -71,11 +72,22 @@ public final class MemoryBuckets implements Bucket.Provider {
         return Optional.ofNullable(objects.get(location.prefix() + name)).map(Bucket.Tagged::bytes);
     }
 
+    /** Returns an action that puts all objects back as they are now. */
+    public synchronized Runnable backUp() {
+        var copy = new TreeMap<>(objects);
+        return () -> restore(copy);
+    }
+
+    private synchronized void restore(Map<String, Bucket.Tagged> copy) {
+        objects.clear();
+        objects.putAll(copy);
+    }
+
     private synchronized <T> T serve(String request, Supplier<T> effect) {
         if (!delayed.isEmpty() && random.nextInt(10) == 0) {
             delayed.remove(random.nextInt(delayed.size())).run();
         }
-        var failure = new RpcError(ErrorCode.CRASH, "cannot " + request + ": the server does not answer");
+        var failure = new RpcError(ErrorCode.TIMEOUT, "cannot " + request + ": the server does not answer");
         if (isRefused.test(request)) {
             throw failure;
         }
@@ -159,6 +171,27 @@ public final class MemoryBuckets implements Bucket.Provider {
             @Override
             public List<String> list() {
                 return serve("list " + prefix, () -> names(location));
+            }
+
+            @Override
+            public List<Entry> entries(String start, boolean isRecursive) {
+                return serve(
+                        "list " + prefix + start,
+                        () -> objects.entrySet().stream()
+                                .filter(object -> object.getKey().startsWith(prefix + start))
+                                .map(object -> new Entry(
+                                        object.getKey().substring(prefix.length()),
+                                        object.getValue().bytes().length,
+                                        object.getValue().tag()))
+                                .filter(entry -> isRecursive || entry.name().indexOf('/', start.length()) < 0)
+                                .toList());
+            }
+
+            @Override
+            public Optional<byte[]> readEntry(Entry object, long offset, int length) {
+                return get(object.name())
+                        .filter(found -> found.tag().equals(object.tag()))
+                        .map(found -> Arrays.copyOfRange(found.bytes(), (int) offset, (int) offset + length));
             }
 
             @Override

@@ -1,4 +1,4 @@
-package dev.gyre.stream.writeahead;
+package dev.gyre.stream.async;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -10,10 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread on which a {@link Destination} is called, so that no worker waits for it. It runs tasks in order until one
+ * The thread on which a sink calls its destination, so that no worker waits for it. It runs tasks in order until one
  * fails. The methods are for the worker's thread, except where stated.
  */
-final class CommitThread {
+public final class CommitThread {
     private static final Logger log = LoggerFactory.getLogger(CommitThread.class);
 
     private static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
@@ -27,7 +27,8 @@ final class CommitThread {
     /** How long closing waits for a thread without tasks to disconnect. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-    private final Destination<?> destination;
+    private final String sink;
+    private final Destination destination;
     private final Thread thread;
     private final AtomicLong finished = new AtomicLong();
     /** The tasks. The writer bounds their number by applying backpressure. */
@@ -40,13 +41,26 @@ final class CommitThread {
     private boolean isStopped;
     private boolean isComplete;
 
-    CommitThread(String sink, Destination<?> destination) {
+    /** The calls that the destination receives apart from the tasks. */
+    public interface Destination {
+        /** Called when there is no task left, and then about once a minute until there is one. */
+        default void idle() {}
+
+        /** Called on the worker's thread if tasks are still running a few seconds after closing. */
+        default void abandon() {}
+
+        /** Called last, with whether everything that the writer has prepared has been written. */
+        default void close(boolean isComplete) {}
+    }
+
+    public CommitThread(String sink, Destination destination) {
+        this.sink = sink;
         this.destination = destination;
         this.thread = Thread.ofPlatform().name("gyre-sink " + sink).daemon().unstarted(this::run);
     }
 
     /** Queues a task, and returns its number for {@link #hasFinished}. The first task starts the thread. */
-    long submit(Runnable task) {
+    public long submit(Runnable task) {
         tasks.add(task);
         submittedNanos = System.nanoTime();
         if (submitted == 0) {
@@ -56,7 +70,7 @@ final class CommitThread {
     }
 
     /** Returns whether a task has succeeded, and throws the exception of any task that has failed. */
-    boolean hasFinished(long task) {
+    public boolean hasFinished(long task) {
         return switch (failure) {
             case null -> finished.get() >= task;
             case RuntimeException known -> throw known;
@@ -69,7 +83,7 @@ final class CommitThread {
      *
      * @param time a short time, because closing is noticed only before and after it
      */
-    boolean pause(Duration time) {
+    public boolean pause(Duration time) {
         try {
             if (!isClosed) {
                 Thread.sleep(time);
@@ -95,7 +109,7 @@ final class CommitThread {
         } catch (Exception | Error e) {
             failure = e;
             if (isClosed) {
-                log.warn("{} leaves its remaining output to the next start of the job", destination.target(), e);
+                log.warn("\"{}\" leaves its remaining output to the next start of the job", sink, e);
             }
         } finally {
             boolean unused = Thread.interrupted(); // an interrupted thread may be unable to disconnect
@@ -108,7 +122,7 @@ final class CommitThread {
      *
      * @param isAllQueued whether every batch that the writer has prepared has been queued
      */
-    void close(boolean isAllQueued) {
+    public void close(boolean isAllQueued) {
         isClosed = true;
         tasks.add(() -> {
             isStopped = true;
@@ -132,5 +146,10 @@ final class CommitThread {
             Thread.currentThread().interrupt();
             return false;
         }
+    }
+
+    /** Returns whether the writer has been closed. Any thread may call this method. */
+    public boolean isClosed() {
+        return isClosed;
     }
 }

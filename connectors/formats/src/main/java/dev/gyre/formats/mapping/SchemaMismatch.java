@@ -1,0 +1,42 @@
+package dev.gyre.formats.mapping;
+
+/** A schema does not fit a Java type, whatever the values are. It is the fault of the program, and not of a record. */
+public final class SchemaMismatch extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    public SchemaMismatch(String message) {
+        super(message);
+    }
+
+    public SchemaMismatch(String message, Throwable cause) {
+        super(message, cause);
+    }
+
+    static SchemaMismatch of(String where, DataType type, Layout layout) {
+        return new SchemaMismatch(
+                where + " is " + describe(type) + " in the program, but " + describe(layout) + " in the schema");
+    }
+
+    private static String describe(DataType type) {
+        return switch (type) {
+            case DataType.Single single -> "of type " + single.kind();
+            case DataType.Choice choice -> "an enum";
+            case DataType.ListOf list -> "a list";
+            case DataType.MapOf map -> "a map";
+            case DataType.Struct struct -> "a record";
+        };
+    }
+
+    private static String describe(Layout layout) {
+        return switch (layout) {
+            case Layout.Single single -> "of type " + single.kind();
+            case Layout.Choice choice -> "an enum";
+            case Layout.ListOf list -> "a list";
+            case Layout.MapOf map -> "a map";
+            case Layout.Struct struct -> "a record";
+            case Layout.OrNull(var present) -> describe(present);
+            case Layout.Nothing nothing -> "always null";
+            case Layout.Unsupported(var description) -> description + ", which is not supported,";
+        };
+    }
+}

@@ -1,0 +1,104 @@
+package dev.gyre.parquet;
+
+import dev.gyre.formats.mapping.Layout;
+import dev.gyre.formats.mapping.Scalar;
+import dev.hardwood.metadata.LogicalType;
+import dev.hardwood.metadata.PhysicalType;
+import dev.hardwood.metadata.RepetitionType;
+import dev.hardwood.row.PqList;
+import dev.hardwood.row.PqMap;
+import dev.hardwood.row.StructAccessor;
+import dev.hardwood.schema.SchemaNode;
+import java.math.BigDecimal;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Describes the schema of any Parquet file as a {@link Layout}, which cannot write. */
+final class ReadSchema {
+    private static final long UNSIGNED_INT_MASK = 0xFFFF_FFFFL;
+
+    private ReadSchema() {}
+
+    static List<Layout.Field> fields(SchemaNode.GroupNode struct) {
+        return struct.children().stream()
+                .map(child -> new Layout.Field(
+                        child.name(),
+                        child.repetitionType() == RepetitionType.REPEATED
+                                ? new Layout.Unsupported("a repeated field outside of a list")
+                                : of(child),
+                        Optional.empty(),
+                        row -> ((StructAccessor) row).getValue(child.name())))
+                .toList();
+    }
+
+    static Layout of(SchemaNode node) {
+        return switch (node) {
+            case SchemaNode.PrimitiveNode primitive -> primitive(primitive);
+            case SchemaNode.GroupNode list
+            when list.isList() ->
+                new Layout.ListOf(of(list.getListElement()), value -> ((PqList) value).values(), elements -> elements);
+            case SchemaNode.GroupNode map when map.isMap() -> map(map);
+            case SchemaNode.GroupNode struct
+            when struct.isStruct() -> new Layout.Struct(() -> fields(struct), values -> values);
+            case SchemaNode.GroupNode other -> new Layout.Unsupported(String.valueOf(other.logicalType()));
+        };
+    }
+
+    private static Layout map(SchemaNode.GroupNode map) {
+        if (map.getMapValue() == null
+                || !(of(map.getMapKey()) instanceof Layout.Single key && key.kind() == Scalar.STRING)) {
+            return new Layout.Unsupported("a map without values or with other keys than strings");
+        }
+        return new Layout.MapOf(
+                of(map.getMapValue()),
+                value -> {
+                    var entries = new LinkedHashMap<String, @Nullable Object>();
+                    ((PqMap) value).getEntries().forEach(entry -> entries.put(entry.getStringKey(), entry.getValue()));
+                    return entries;
+                },
+                entries -> entries);
+    }
+
+    private static Layout primitive(SchemaNode.PrimitiveNode node) {
+        return switch (node.logicalType()) {
+            case null -> new Layout.Single(plain(node.type()));
+            case LogicalType.IntType whole -> whole(whole);
+            case LogicalType.StringType text -> new Layout.Single(Scalar.STRING);
+            case LogicalType.EnumType text -> new Layout.Single(Scalar.STRING);
+            case LogicalType.JsonType text -> new Layout.Single(Scalar.STRING);
+            case LogicalType.DecimalType decimal -> new Layout.Single(Scalar.DECIMAL);
+            case LogicalType.Float16Type half -> new Layout.Single(Scalar.FLOAT);
+            case LogicalType.UuidType uuid -> new Layout.Single(Scalar.UUID);
+            case LogicalType.DateType date -> new Layout.Single(Scalar.DATE);
+            case LogicalType.TimeType time -> new Layout.Single(Scalar.TIME);
+            case LogicalType.TimestampType time ->
+                new Layout.Single(time.isAdjustedToUTC() ? Scalar.INSTANT : Scalar.LOCAL_TIMESTAMP);
+            case LogicalType.NullType nothing -> new Layout.Nothing();
+            default -> new Layout.Unsupported(node.logicalType().toString());
+        };
+    }
+
+    private static Scalar plain(PhysicalType type) {
+        return switch (type) {
+            case BOOLEAN -> Scalar.BOOLEAN;
+            case INT32 -> Scalar.INT;
+            case INT64 -> Scalar.LONG;
+            case INT96 -> Scalar.INSTANT; // the timestamps of Spark and Hive
+            case FLOAT -> Scalar.FLOAT;
+            case DOUBLE -> Scalar.DOUBLE;
+            case BYTE_ARRAY, FIXED_LEN_BYTE_ARRAY -> Scalar.BYTES;
+        };
+    }
+
+    /** An unsigned number arrives in the signed type of the same physical size. */
+    private static Layout whole(LogicalType.IntType type) {
+        if (!type.isSigned() && type.bitWidth() == Long.SIZE) {
+            return new Layout.Single(
+                    Scalar.DECIMAL, value -> new BigDecimal(Long.toUnsignedString((Long) value)), value -> value);
+        }
+        long mask = type.isSigned() ? -1 : UNSIGNED_INT_MASK >>> (Integer.SIZE - type.bitWidth());
+        return new Layout.Single(Scalar.LONG, value -> ((Number) value).longValue() & mask, value -> value);
+    }
+}

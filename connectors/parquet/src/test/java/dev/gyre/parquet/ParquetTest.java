@@ -1,0 +1,272 @@
+package dev.gyre.parquet;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.gyre.formats.Decimal;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.Source;
+import dev.gyre.stream.io.CompleteFiles;
+import dev.gyre.stream.io.Compression;
+import dev.gyre.stream.io.FileSink;
+import dev.gyre.stream.testing.SinkKit;
+import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.DuckDb;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(600)
+class ParquetTest {
+    enum Mood {
+        GLAD,
+        SAD
+    }
+
+    record Line(String sku, Optional<Integer> count) {}
+
+    record Values(
+            boolean flag,
+            byte tiny,
+            short small,
+            int number,
+            long big,
+            float ratio,
+            double share,
+            @Decimal(precision = 10, scale = 2) BigDecimal price,
+            BigDecimal wide,
+            @JsonProperty("the text") String text,
+            UUID id,
+            Mood mood,
+            LocalDate day,
+            LocalTime time,
+            LocalDateTime local,
+            Instant at,
+            @Nullable String none,
+            List<Line> lines,
+            List<List<Optional<Long>>> nested,
+            Map<String, Optional<Line>> named,
+            Optional<List<String>> absent) {}
+
+    record Click(long id, String page) {}
+
+    private static final Values VALUES = new Values(
+            true,
+            (byte) -1,
+            (short) -2,
+            3,
+            Long.MIN_VALUE,
+            0.5f,
+            -0.25,
+            new BigDecimal("-12.50"),
+            new BigDecimal("-12345678901234567890.123456789"),
+            "ü\"",
+            new UUID(1, -2),
+            Mood.SAD,
+            LocalDate.of(1500, 1, 2),
+            LocalTime.of(3, 4, 5, 6000),
+            LocalDateTime.parse("1969-12-31T23:59:59.5"),
+            Instant.parse("2026-01-02T03:04:05.000006Z"),
+            null,
+            List.of(new Line("a", Optional.of(1)), new Line("b", Optional.empty())),
+            List.of(List.of(), List.of(Optional.empty(), Optional.of(7L))),
+            Map.of("k", Optional.of(new Line("c", Optional.empty()))),
+            Optional.empty());
+
+    @TempDir
+    Path folder;
+
+    private <T> void write(Class<T> type, List<T> records) {
+        try (var kit = SinkKit.of(FileSink.of(folder, Parquet.of(type)))) {
+            records.forEach(kit::write);
+            kit.finish();
+            kit.snapshot();
+        }
+    }
+
+    private <T> SourceKit<T> kit(Class<T> type) {
+        return SourceKit.of(CompleteFiles.in(folder).as(Parquet.of(type)));
+    }
+
+    private <T> List<T> read(Class<T> type) {
+        try (var kit = kit(type).batch(10_000)) {
+            return kit.run();
+        }
+    }
+
+    private void writeWithDuckDb(String query, String options) throws Exception {
+        assertThat(DuckDb.run("COPY (" + query + ") TO '" + folder + "/duck.parquet' (FORMAT parquet" + options + ")"))
+                .isEmpty();
+    }
+
+    private static List<Click> clicks(int count) {
+        return LongStream.range(0, count)
+                .mapToObj(id -> new Click(id, "page " + id % 7))
+                .toList();
+    }
+
+    @Test
+    void valuesOfAllTypesAreReadAsTheyWereWritten() {
+        write(Values.class, List.of(VALUES, VALUES));
+        assertThat(read(Values.class)).containsExactly(VALUES, VALUES);
+    }
+
+    @Test
+    @Needs(Program.DUCKDB)
+    void anotherEngineReadsTheSameValues() throws Exception {
+        write(Values.class, List.of(VALUES));
+        assertThat(DuckDb.run("FROM '" + folder + "/*.parquet'; SELECT DISTINCT compression FROM parquet_metadata('"
+                        + folder + "/*.parquet')"))
+                .containsExactly(
+                        "true|-1|-2|3|-9223372036854775808|0.5|-0.25|-12.50|-12345678901234567890.123456789|ü\"|00000000-0000-0001-ffff-fffffffffffe|SAD|1500-01-02|03:04:05.000006"
+                                + "|1969-12-31 23:59:59.5|2026-01-02 03:04:05.000006+00|NULL|[{'sku': a, 'count': 1}, {'sku': b, 'count': NULL}]|[[], [NULL, 7]]|{k={'sku': c, 'count': NULL}}|NULL",
+                        "ZSTD");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"snappy", "gzip", "zstd"})
+    @Needs(Program.DUCKDB)
+    void fileOfAnotherEngineIsMatchedByNames(String compression) throws Exception {
+        record Foreign(
+                int orderId,
+                long unsigned,
+                BigDecimal huge,
+                int tiny,
+                @JsonAlias("old") Mood mood,
+                Instant at,
+                Optional<String> added,
+                Optional<String> empty,
+                Line line) {}
+        writeWithDuckDb("""
+ SELECT 'ignored' AS extra, {'count': 2, 'sku': 'a'} AS line, 1::BIGINT AS order_id, 4000000000::UINTEGER AS unsigned, 200::UTINYINT AS tiny,
+        18446744073709551615::UBIGINT AS huge, 'glad' AS old, TIMESTAMPTZ '2026-01-02 03:00:00+01' AS "AT", NULL::TEXT AS empty""", ", COMPRESSION " + compression);
+        assertThat(read(Foreign.class))
+                .containsExactly(new Foreign(
+                        1,
+                        4_000_000_000L,
+                        new BigDecimal("18446744073709551615"),
+                        200,
+                        Mood.GLAD,
+                        Instant.parse("2026-01-02T02:00:00Z"),
+                        Optional.empty(),
+                        Optional.empty(),
+                        new Line("a", Optional.of(2))));
+    }
+
+    @Test
+    @Needs(Program.DUCKDB)
+    void readingResumesWithinAndBetweenRowGroups() throws Exception {
+        writeWithDuckDb("SELECT range AS id, 'page ' || range % 7 AS page FROM range(5000)", ", ROW_GROUP_SIZE 2048");
+        try (var kit = kit(Click.class)) {
+            assertThat(kit.run()).isEqualTo(clicks(5_000));
+        }
+    }
+
+    @Test
+    void eachRecordIsWrittenOnce() {
+        var format = Parquet.of(Click.class);
+        Sink<Click> sink = FileSink.of(folder, format);
+        Source<Click> source = CompleteFiles.in(folder).as(format);
+        SinkKit.checkExactlyOnce(((FileSink<Click>) sink).rollOnEverySnapshot(), id -> new Click(id, "a"), () -> {
+            try (var kit = SourceKit.of(source).batch(1_000)) {
+                return kit.run();
+            }
+        });
+    }
+
+    @Test
+    void fileThatWasOpenIsFinishedWithItsOwnSchemaAfterTheRecordHasChanged() {
+        record Wider(long id, String page, Optional<String> referrer) {}
+        Object committable;
+        try (var writer = FileSink.of(folder, Parquet.of(Click.class))
+                .open(new Sink.Context(0, 1, List.of()), SinkEnvironment.UNKNOWN)) {
+            writer.write(new Click(1, "a"), 0);
+            committable = writer.prepare(1).orElseThrow();
+        }
+        FileSink.of(folder, Parquet.of(Wider.class))
+                .open(new Sink.Context(0, 2, List.of(committable)))
+                .close();
+        assertThat(read(Wider.class)).containsExactly(new Wider(1, "a", Optional.empty()));
+    }
+
+    @Test
+    void valueThatDoesNotFitFailsOnlyItsRecord() {
+        record Price(
+                String product,
+                @Decimal(precision = 12, scale = 2) BigDecimal amount) {}
+        var encoder = Parquet.of(Price.class).newEncoder();
+        assertThatThrownBy(() -> encoder.encode(new Price("a", new BigDecimal("0.001"))))
+                .hasMessageContaining("Price.amount is invalid: 0.001 does not fit");
+        assertThatThrownBy(() -> encoder.encode(new Price("a", new BigDecimal("1e999999999"))))
+                .hasMessageContaining("does not fit");
+        assertThat(encoder.encode(new Price("a", new BigDecimal("9999999999.990"))))
+                .isNotEmpty();
+    }
+
+    @Test
+    void invalidRowIsRejectedAndAnUnfitSchemaFailsTheJob() {
+        record Narrow(byte id) {}
+        record Other(Instant page) {}
+        record More(long id, String referrer) {}
+        write(Click.class, clicks(129));
+        try (var kit = kit(Narrow.class).batch(1_000)) {
+            assertThat(kit.run()).hasSize(128);
+            assertThat(kit.rejected()).singleElement().satisfies(failed -> {
+                assertThat(failed.record().origin()).startsWith("row 129 of " + folder);
+                assertThat(failed.exception()).hasMessageContaining("128 is out of the range of Byte");
+            });
+        }
+        assertThatThrownBy(() -> read(Other.class))
+                .isInstanceOf(PermanentFailure.class)
+                .hasMessageContaining("Other.page is of type Instant in the program, but of type String in the schema");
+        assertThatThrownBy(() -> read(More.class))
+                .isInstanceOf(PermanentFailure.class)
+                .hasMessageContaining("More.referrer is not among the fields [id, page]");
+    }
+
+    @Test
+    void fileOfAnotherFormatIsRejectedAsAWhole() throws IOException {
+        write(Click.class, clicks(1));
+        Files.writeString(folder.resolve("a.parquet"), "id,page\n1,a\n");
+        try (var kit = kit(Click.class)) {
+            assertThat(kit.run()).isEqualTo(clicks(1));
+            assertThat(kit.rejected())
+                    .singleElement()
+                    .satisfies(failed -> assertThat(failed.record().origin()).endsWith("a.parquet"));
+        }
+    }
+
+    @Test
+    void unsupportedTypesAreRefusedByName() {
+        record Loose(Set<String> tags) {}
+        record Tree(List<Tree> children) {}
+        assertThatThrownBy(() -> Parquet.of(Loose.class))
+                .hasMessageContaining("Loose.tags has the unsupported type java.util.Set");
+        assertThatThrownBy(() -> Parquet.of(Tree.class)).hasMessageContaining("must not contain itself");
+        assertThatThrownBy(() -> FileSink.of(folder, Parquet.of(Click.class)).compressed(Compression.gzip()))
+                .hasMessageContaining("its own compression");
+    }
+}

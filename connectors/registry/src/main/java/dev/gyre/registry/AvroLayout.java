@@ -1,0 +1,127 @@
+package dev.gyre.registry;
+
+import dev.gyre.formats.mapping.Decimals;
+import dev.gyre.formats.mapping.Layout;
+import dev.gyre.formats.mapping.Scalar;
+import java.math.BigDecimal;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.avro.Conversions;
+import org.apache.avro.LogicalTypes;
+import org.apache.avro.Schema;
+import org.apache.avro.data.TimeConversions;
+import org.apache.avro.generic.GenericData;
+import org.apache.avro.generic.GenericFixed;
+import org.apache.avro.generic.IndexedRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Describes an Avro schema as a {@link Layout}. */
+final class AvroLayout {
+    /** The library's generic values, with Java's own classes for decimals, UUIDs and times. */
+    static final GenericData MODEL = new GenericData();
+
+    static {
+        List.of(
+                        new Conversions.DecimalConversion(),
+                        new Conversions.UUIDConversion(),
+                        new TimeConversions.DateConversion(),
+                        new TimeConversions.TimeMillisConversion(),
+                        new TimeConversions.TimeMicrosConversion(),
+                        new TimeConversions.TimestampMillisConversion(),
+                        new TimeConversions.TimestampMicrosConversion(),
+                        new TimeConversions.TimestampNanosConversion(),
+                        new TimeConversions.LocalTimestampMillisConversion(),
+                        new TimeConversions.LocalTimestampMicrosConversion(),
+                        new TimeConversions.LocalTimestampNanosConversion())
+                .forEach(MODEL::addLogicalTypeConversion);
+        MODEL.setFastReaderEnabled(false); // it would load the classes that a schema names
+    }
+
+    private AvroLayout() {}
+
+    static Layout of(Schema schema) {
+        if (schema.getLogicalType() instanceof LogicalTypes.Decimal decimal) {
+            return new Layout.Single(
+                    Scalar.DECIMAL,
+                    value -> value,
+                    value -> Decimals.fit((BigDecimal) value, decimal.getPrecision(), decimal.getScale()));
+        }
+        var conversion = MODEL.getConversionFor(schema.getLogicalType());
+        if (conversion != null) {
+            return new Layout.Single(Scalar.of(conversion.getConvertedType()).orElseThrow());
+        }
+        return switch (schema.getType()) {
+            case NULL -> new Layout.OrNull(new Layout.Nothing());
+            case BOOLEAN -> new Layout.Single(Scalar.BOOLEAN);
+            case INT -> new Layout.Single(Scalar.INT);
+            case LONG -> new Layout.Single(Scalar.LONG);
+            case FLOAT -> new Layout.Single(Scalar.FLOAT);
+            case DOUBLE -> new Layout.Single(Scalar.DOUBLE);
+            case STRING -> new Layout.Single(Scalar.STRING, Object::toString, value -> value);
+            case BYTES ->
+                new Layout.Single(
+                        Scalar.BYTES, value -> bytes((ByteBuffer) value), value -> ByteBuffer.wrap((byte[]) value));
+            case FIXED ->
+                new Layout.Single(
+                        Scalar.BYTES, value -> ((GenericFixed) value).bytes(), value -> fixed(schema, (byte[]) value));
+            case ENUM ->
+                new Layout.Choice(
+                        schema.getEnumSymbols(), Object::toString, name -> new GenericData.EnumSymbol(schema, name));
+            case ARRAY ->
+                new Layout.ListOf(of(schema.getElementType()), value -> (List<?>) value, elements -> elements);
+            case MAP -> new Layout.MapOf(of(schema.getValueType()), value -> (Map<?, ?>) value, entries -> entries);
+            case RECORD ->
+                new Layout.Struct(
+                        () -> schema.getFields().stream().map(AvroLayout::field).toList(),
+                        values -> record(schema, values));
+            case UNION -> union(schema);
+        };
+    }
+
+    private static Layout union(Schema schema) {
+        var types = schema.getTypes().stream()
+                .filter(type -> type.getType() != Schema.Type.NULL)
+                .toList();
+        var present = types.size() == 1
+                ? of(types.getFirst())
+                : new Layout.Unsupported(
+                        "a union of " + types.stream().map(Schema::getName).toList());
+        return schema.isNullable() ? new Layout.OrNull(present) : present;
+    }
+
+    private static Layout.Field field(Schema.Field field) {
+        return new Layout.Field(
+                field.name(), of(field.schema()), fallback(field), record -> ((IndexedRecord) record).get(field.pos()));
+    }
+
+    private static Optional<Object> fallback(Schema.Field field) {
+        try {
+            return field.hasDefaultValue() ? Optional.ofNullable(MODEL.getDefaultValue(field)) : Optional.empty();
+        } catch (RuntimeException e) {
+            return Optional.empty(); // registries accept invalid defaults, and a reader does not need them
+        }
+    }
+
+    private static Object record(Schema schema, List<@Nullable Object> values) {
+        var record = new GenericData.Record(schema);
+        for (int i = 0; i < values.size(); i++) {
+            record.put(i, values.get(i));
+        }
+        return record;
+    }
+
+    private static byte[] bytes(ByteBuffer buffer) {
+        var bytes = new byte[buffer.remaining()];
+        buffer.get(bytes);
+        return bytes;
+    }
+
+    private static Object fixed(Schema schema, byte[] bytes) {
+        if (bytes.length != schema.getFixedSize()) {
+            throw new IllegalArgumentException("it has " + bytes.length + " bytes instead of " + schema.getFixedSize());
+        }
+        return new GenericData.Fixed(schema, bytes);
+    }
+}

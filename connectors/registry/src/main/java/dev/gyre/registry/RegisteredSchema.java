@@ -1,0 +1,11 @@
+package dev.gyre.registry;
+
+import java.util.Map;
+
+/**
+ * A schema as the registry has it.
+ *
+ * @param language the registry's name of its language, such as {@code AVRO}
+ * @param references the texts of the schemas that it needs, by the names that refer to them. Each follows those that it needs
+ */
+record RegisteredSchema(int id, String language, String text, Map<String, String> references) {}

@@ -1,0 +1,243 @@
+package dev.gyre.registry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.TransientFailure;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+
+/**
+ * The requests to a registry. They throw a {@link TransientFailure} while it is unavailable, and a {@link PermanentFailure} if
+ * it refuses them. This class is thread-safe.
+ */
+final class RegistryClient {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** How long a worker waits for a schema. The request continues afterwards, and the worker asks again. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    /** The most unknown ids that are remembered. Malformed records can have any number of them. */
+    private static final int MAX_UNKNOWN_IDS = 1_000;
+
+    /** The most schemas that one may refer to, directly or not. */
+    private static final int MAX_REFERENCES = 1_000;
+
+    /** The codes with which a registry says that it has no such subject, version or schema. */
+    private static final List<Integer> ABSENT_CODES = List.of(40401, 40402, 40403);
+
+    private static final int QUOTED_CHARS = 400;
+
+    private final String url;
+    private final Optional<Supplier<String>> authorization;
+    private final Optional<HttpClient> http;
+
+    /** The requests for schemas by id, apart from those whose failure has been reported. */
+    private final ConcurrentHashMap<Integer, CompletableFuture<Optional<RegisteredSchema>>> byId =
+            new ConcurrentHashMap<>();
+
+    private final AtomicInteger unknownIds = new AtomicInteger();
+
+    /** Created on first use, because it starts a thread. */
+    private static final class Shared {
+        static final HttpClient HTTP = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(TIMEOUT)
+                .build();
+    }
+
+    RegistryClient(String url, Optional<Supplier<String>> authorization, Optional<HttpClient> http) {
+        this.url = url;
+        this.authorization = authorization;
+        this.http = http;
+    }
+
+    /** Returns the schema with an id, or empty if there is none. Only the call that starts the request waits for it, and briefly. */
+    Optional<RegisteredSchema> schema(int id) {
+        var started = new CompletableFuture<Optional<RegisteredSchema>>();
+        var earlier = byId.putIfAbsent(id, started);
+        if (earlier == null) {
+            var unused = started.completeAsync(
+                    () -> request("/schemas/ids/" + id, Optional.empty()).map(found -> resolve(id, found)),
+                    task -> Thread.ofVirtual().name("gyre-registry").start(task));
+        }
+        var request = Objects.requireNonNullElse(earlier, started);
+        try {
+            var schema = request.get(earlier == null ? PATIENCE.toNanos() : 0, TimeUnit.NANOSECONDS);
+            if (schema.isEmpty() && unknownIds.incrementAndGet() % MAX_UNKNOWN_IDS == 0) {
+                byId.values()
+                        .removeIf(known -> known.state() == Future.State.SUCCESS
+                                && known.resultNow().isEmpty());
+            }
+            return schema;
+        } catch (ExecutionException e) {
+            byId.remove(id, request);
+            throw e.getCause() instanceof RuntimeException known
+                    ? known
+                    : unavailable("cannot be asked: " + e.getCause(), e);
+        } catch (TimeoutException e) {
+            throw unavailable("has not answered yet", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unavailable("has not answered yet", e);
+        }
+    }
+
+    /** Makes the next {@link #schema} with this id ask the registry again. */
+    void forget(int id) {
+        byId.remove(id);
+    }
+
+    /** Returns the latest schema of a subject, if it has any. */
+    Optional<RegisteredSchema> latest(String subject) {
+        return request(versions(subject) + "/latest", Optional.empty())
+                .map(found -> resolve(found.path("id").asInt(), found));
+    }
+
+    /** Adds a schema to a subject unless it has it, and returns the id. */
+    int register(String subject, String language, String text) {
+        var body = JSON.createObjectNode().put("schema", text).put("schemaType", language);
+        return request(versions(subject), Optional.of(body.toString()))
+                .map(answer -> answer.path("id"))
+                .filter(JsonNode::isInt)
+                .orElseThrow(() -> failure("has not registered the schema of subject " + subject + ". Check the URL"))
+                .asInt();
+    }
+
+    private static String versions(String subject) {
+        return "/subjects/" + URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20") + "/versions";
+    }
+
+    private RegisteredSchema resolve(int id, JsonNode found) {
+        var references = new LinkedHashMap<String, String>();
+        addReferences(found, new TreeSet<>(), references);
+        return new RegisteredSchema(id, found.path("schemaType").asText("AVRO"), textOf(found), references);
+    }
+
+    private String textOf(JsonNode found) {
+        if (!found.path("schema").isTextual()) {
+            throw failure("has answered without a schema. Check that the URL is that of Confluent's API");
+        }
+        return found.path("schema").asText();
+    }
+
+    private void addReferences(JsonNode schema, Set<String> seen, Map<String, String> texts) {
+        for (var reference : schema.path("references")) {
+            var name = reference.path("name").asText();
+            if (seen.size() > MAX_REFERENCES) {
+                throw failure("has a schema that refers to more than " + MAX_REFERENCES + " others");
+            }
+            if (seen.add(name)) {
+                var path = versions(reference.path("subject").asText()) + "/"
+                        + reference.path("version").asInt();
+                var found = request(path + "?deleted=true", Optional.empty())
+                        .orElseThrow(() -> failure("has lost " + path + ", to which another schema refers"));
+                addReferences(found, seen, texts);
+                texts.put(name, textOf(found));
+            }
+        }
+    }
+
+    /** Sends a GET, or a POST of {@code body}, and returns the answer. It is empty if the registry has no such thing. */
+    private Optional<JsonNode> request(String path, Optional<String> body) {
+        var request =
+                HttpRequest.newBuilder(URI.create(url + path)).header("Accept", CONTENT_TYPE + ", application/json");
+        try {
+            authorization.ifPresent(header -> request.header("Authorization", header.get()));
+        } catch (RuntimeException e) {
+            // The exception of an invalid header would quote the token.
+            throw unavailable(
+                    "cannot be asked without a valid token",
+                    e instanceof IllegalArgumentException ? new IOException("invalid token") : e);
+        }
+        body.ifPresent(
+                text -> request.header("Content-Type", CONTENT_TYPE).POST(HttpRequest.BodyPublishers.ofString(text)));
+        // A request's own timeout would not cover the body of the answer.
+        var answer = http.orElseGet(() -> Shared.HTTP).sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
+        try {
+            return interpret(
+                    (body.isPresent() ? "POST " : "GET ") + path, answer.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
+        } catch (ExecutionException e) {
+            throw unavailable("does not answer (" + e.getCause() + "). Check that it is running at this address", e);
+        } catch (TimeoutException e) {
+            throw unavailable("has not answered within " + TIMEOUT.toSeconds() + " s", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw unavailable("has not answered yet", e);
+        } finally {
+            answer.cancel(true);
+        }
+    }
+
+    private Optional<JsonNode> interpret(String request, HttpResponse<String> response) {
+        int status = response.statusCode();
+        var json = parse(response.body());
+        if (status == 200 && json.isObject()) {
+            return Optional.of(json);
+        }
+        if (status == 404 && ABSENT_CODES.contains(json.path("error_code").asInt())) {
+            return Optional.empty();
+        }
+        var message = json.path("message").asText("").replaceAll("\\p{Cntrl}", " ");
+        var answer = "has answered " + request + " with " + status
+                + (message.isEmpty()
+                        ? ""
+                        : " (" + message.substring(0, Math.min(message.length(), QUOTED_CHARS)) + ")");
+        if (status >= 500 || status == 408 || status == 429) {
+            throw unavailable(answer, new IOException("HTTP status " + status));
+        }
+        throw failure(answer
+                + switch (status) {
+                    case 401, 403 -> ". Check the credentials and their permissions";
+                    case 409 ->
+                        ". The schema is not compatible with the earlier ones of the subject. A new component must be Optional or @Nullable";
+                    case 422 -> ". The schema is invalid";
+                    default -> ". Check that the URL is that of Confluent's API";
+                });
+    }
+
+    private static JsonNode parse(String text) {
+        try {
+            return JSON.readTree(text);
+        } catch (IOException e) {
+            return JSON.missingNode(); // a proxy's page, of which only the status matters
+        }
+    }
+
+    private TransientFailure unavailable(String reason, Throwable cause) {
+        return new TransientFailure("the schema registry at " + url + " " + reason, cause);
+    }
+
+    /** Returns a failure that no retry can end. {@code reason} follows the registry's URL. */
+    PermanentFailure failure(String reason) {
+        return new PermanentFailure(url, reason);
+    }
+
+    @Override
+    public String toString() {
+        return url;
+    }
+}

@@ -1,0 +1,80 @@
+package dev.gyre.registry;
+
+import dev.gyre.formats.mapping.SchemaMismatch;
+import dev.gyre.stream.api.PermanentFailure;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.apache.kafka.common.errors.SerializationException;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.jspecify.annotations.Nullable;
+
+/** A deserializer of Confluent's wire format. */
+final class RegistryDeserializer<T> implements Deserializer<T> {
+    private final Binding<T> binding;
+    private final boolean rejectsOthers;
+    private final Map<Integer, SchemaLanguage.Decoder> byId = new TreeMap<>();
+
+    RegistryDeserializer(Binding<T> binding, boolean rejectsOthers) {
+        this.binding = binding;
+        this.rejectsOthers = rejectsOthers;
+    }
+
+    @Override
+    public @Nullable T deserialize(String topic, byte @Nullable [] bytes) {
+        if (bytes == null) {
+            return null;
+        }
+        if (bytes.length < Binding.HEADER_BYTES || bytes[0] != Binding.MAGIC) {
+            throw new SerializationException(
+                    "not in the wire format of a schema registry, which begins with a zero byte and the id of a schema");
+        }
+        int id = ByteBuffer.wrap(bytes).getInt(1);
+        try {
+            return decode(byId.computeIfAbsent(id, this::decoder), id, bytes);
+        } catch (SchemaMismatch e) {
+            var reason = "schema " + id + ", which cannot be read as "
+                    + binding.type().getSimpleName() + ": " + e.getMessage();
+            if (rejectsOthers) {
+                throw new SerializationException("written with " + reason, e);
+            }
+            binding.registry().forget(id); // the registry may be repaired before the job is resumed
+            throw new PermanentFailure(
+                    topic,
+                    "has a record with " + reason + ". To pass such records to onError, call rejectingOtherSchemas()",
+                    e);
+        }
+    }
+
+    private SchemaLanguage.Decoder decoder(int id) {
+        var schema = binding.registry()
+                .schema(id)
+                .orElseThrow(
+                        () -> new SchemaMismatch(
+                                "the registry at " + binding.registry()
+                                        + " does not have it. Check that the producers use this registry, and that it has not lost data"));
+        try {
+            return binding.language().decoder(binding.check(schema), binding.dataType());
+        } catch (SchemaMismatch e) {
+            // The result is kept, so that the schema is not parsed for each record.
+            return (bytes, offset) -> {
+                throw e;
+            };
+        }
+    }
+
+    private T decode(SchemaLanguage.Decoder decoder, int id, byte[] bytes) {
+        try {
+            return binding.type().cast(decoder.decode(bytes, Binding.HEADER_BYTES));
+        } catch (SchemaMismatch e) {
+            throw e;
+        } catch (IOException | RuntimeException | StackOverflowError e) {
+            throw new SerializationException(
+                    "not a valid " + binding.type().getSimpleName() + " of schema " + id + ": "
+                            + Objects.requireNonNullElse(e.getMessage(), e.toString()),
+                    e);
+        }
+    }
+}

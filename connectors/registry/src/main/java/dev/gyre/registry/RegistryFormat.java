@@ -1,0 +1,101 @@
+package dev.gyre.registry;
+
+import dev.gyre.formats.mapping.SchemaMismatch;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.apache.kafka.common.serialization.Deserializer;
+import org.apache.kafka.common.serialization.Serializer;
+
+/**
+ * The keys or values of a topic as Avro or Protobuf, in Confluent's wire format. It creates the serializers and deserializers
+ * for the Kafka connector.
+ *
+ * <p>A deserializer reads each record with the schema that it was written with, and matches fields to components by name.
+ * It ignores other fields, and a component that is {@code Optional} or {@code @Nullable} need not have one.
+ *
+ * <p>Instances are immutable: each setting returns a modified copy.
+ *
+ * @param <T> the type of the keys or values
+ * @since 0.3.0
+ */
+public final class RegistryFormat<T> {
+    private final Binding<T> binding;
+
+    /** Returns the schema that serializers register, or empty to use the latest one. */
+    private final Supplier<Optional<String>> schema;
+
+    private final Optional<String> subject;
+    private final boolean rejectsOthers;
+
+    RegistryFormat(Binding<T> binding) {
+        this(binding, () -> binding.language().derive(binding.dataType()), Optional.empty(), false);
+    }
+
+    private RegistryFormat(
+            Binding<T> binding, Supplier<Optional<String>> schema, Optional<String> subject, boolean rejectsOthers) {
+        this.binding = binding;
+        this.schema = schema;
+        this.subject = subject;
+        this.rejectsOthers = rejectsOthers;
+    }
+
+    /**
+     * Returns a format whose serializers register the given schema, and write with it. Of several Protobuf messages, they use the one
+     * with the simple name of the record, or else the first.
+     *
+     * @param text the content of an {@code .avsc} or a {@code .proto} file, which must not need other schemas of the registry
+     * @throws IllegalArgumentException if the schema is invalid, or cannot hold the values of this format's type
+     */
+    public RegistryFormat<T> schema(String text) {
+        var clean = text.startsWith("\uFEFF") ? text.substring(1) : text;
+        try {
+            var unused = binding.language()
+                    .encoder(new RegisteredSchema(0, binding.language().name(), clean, Map.of()), binding.dataType());
+        } catch (SchemaMismatch e) {
+            throw new IllegalArgumentException(
+                    "the schema cannot be used for " + binding.type().getSimpleName() + ": " + e.getMessage(), e);
+        }
+        return new RegistryFormat<>(binding, () -> Optional.of(clean), subject, rejectsOthers);
+    }
+
+    /** Returns a format whose serializers register nothing, and write with the schema that is the latest of their subject when they start. */
+    public RegistryFormat<T> latestSchema() {
+        return new RegistryFormat<>(binding, Optional::empty, subject, rejectsOthers);
+    }
+
+    /** Returns a format whose serializers use this subject, instead of the topic's name followed by {@code -key} or {@code -value}. */
+    public RegistryFormat<T> subject(String name) {
+        return new RegistryFormat<>(binding, schema, Optional.of(name), rejectsOthers);
+    }
+
+    /**
+     * Returns a format that takes a record for a bad one if its schema is unknown to the registry or does not fit the type. By default
+     * that fails the job even after {@code onError}, because the cause is usually a wrong registry or an outdated program.
+     */
+    public RegistryFormat<T> rejectingOtherSchemas() {
+        return new RegistryFormat<>(binding, schema, subject, true);
+    }
+
+    /**
+     * Returns a new deserializer of keys or values, for one thread. It reads null as null. It waits at most a second for a
+     * schema, and then throws a {@link dev.gyre.stream.api.TransientFailure}, after which a Kafka source tries the record again.
+     */
+    public Deserializer<T> deserializer() {
+        return new RegistryDeserializer<>(binding, rejectsOthers);
+    }
+
+    /** Returns a new serializer of values, for one thread. It writes null as null, and contacts the registry with the first value for each topic. */
+    public Serializer<T> valueSerializer() {
+        return serializer("-value");
+    }
+
+    /** Returns a new serializer of keys, which is otherwise like a {@link #valueSerializer}. */
+    public Serializer<T> keySerializer() {
+        return serializer("-key");
+    }
+
+    private Serializer<T> serializer(String suffix) {
+        return new RegistrySerializer<>(binding, schema, topic -> subject.orElse(topic + suffix));
+    }
+}

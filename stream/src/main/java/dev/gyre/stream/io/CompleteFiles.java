@@ -1,0 +1,148 @@
+package dev.gyre.stream.io;
+
+import dev.gyre.stream.api.Source;
+import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.stream.store.FileDecoder;
+import dev.gyre.stream.store.StoreInput;
+import java.nio.charset.Charset;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings of a source of files that appear whole and never change: the objects in a bucket, or the files that are moved
+ * into a folder. It reads any format, whereas {@link TextFiles} reads only text in folders, but follows files that grow.
+ *
+ * <pre>{@code
+ * Source<String> lines = CompleteFiles.in(url).recursive().matching("*.log.gz").lines();
+ * }</pre>
+ *
+ * <p>Each file is read exactly once. The files of one listing are read in the order of their names, and a new file is
+ * found whatever its name. Empty files are skipped, and so are the names that {@link TextFiles#in} skips. Snapshots hold the
+ * name of each file that was read, until a week after it has been deleted.
+ *
+ * <p>A file that is replaced after it was read is not read again, and causes a warning. One that is deleted or replaced
+ * while it is being read fails the job. A malformed record, or the rest of a malformed file, is
+ * {@linkplain Output#reject rejected}. While a bucket is unavailable, the source waits for it.
+ *
+ * <p>Instances are immutable: each setting returns a modified copy.
+ *
+ * @since 0.3.0
+ */
+public final class CompleteFiles {
+    private final SnapshotLocation location;
+    private final FileNameFilter filter;
+    private final Optional<Duration> following;
+    private final Optional<Charset> charset;
+    private final int partitions;
+
+    private CompleteFiles(
+            SnapshotLocation location,
+            FileNameFilter filter,
+            Optional<Duration> following,
+            Optional<Charset> charset,
+            int partitions) {
+        this.location = location;
+        this.filter = filter;
+        this.following = following;
+        this.charset = charset;
+        this.partitions = partitions;
+    }
+
+    /**
+     * Selects the objects directly below a prefix in a bucket, which needs the artifact {@code gyre-s3}.
+     *
+     * @param url such as {@code s3://lake/clicks}, in one of the forms that {@link SnapshotLocation} describes
+     * @throws IllegalArgumentException if the URL is invalid
+     */
+    public static CompleteFiles in(String url) {
+        return in(SnapshotLocation.of(url));
+    }
+
+    /** Selects the files directly in a folder, which all nodes must share. */
+    public static CompleteFiles in(Path folder) {
+        return in(SnapshotLocation.of(folder));
+    }
+
+    /** Selects the files directly in a location, which may have {@linkplain SnapshotLocation#using credentials of its own}. */
+    public static CompleteFiles in(SnapshotLocation location) {
+        return new CompleteFiles(
+                location, FileNameFilter.all(FileSystems.getDefault()), Optional.empty(), Optional.empty(), 1);
+    }
+
+    /** Reads only the files that match one of the patterns, as {@link TextFiles#matching} describes them. */
+    public CompleteFiles matching(String... globs) {
+        return with(filter.matching(List.of(globs)));
+    }
+
+    /** Skips the files and sub-folders that match one of the patterns, as {@link TextFiles#excluding} describes them. */
+    public CompleteFiles excluding(String... globs) {
+        return with(filter.excluding(List.of(globs)));
+    }
+
+    /** Also reads the files in sub-folders, at any depth. */
+    public CompleteFiles recursive() {
+        return with(filter.recursive());
+    }
+
+    private CompleteFiles with(FileNameFilter changed) {
+        return new CompleteFiles(location, changed, following, charset, partitions);
+    }
+
+    /**
+     * Lists the files again after each interval, and never ends. By default the source ends with its first listing.
+     *
+     * @throws IllegalArgumentException if {@code every} is not positive
+     */
+    public CompleteFiles following(Duration every) {
+        if (!every.isPositive()) {
+            throw new IllegalArgumentException("following: the interval must be positive, but was " + every);
+        }
+        return new CompleteFiles(location, filter, Optional.of(every), charset, partitions);
+    }
+
+    /** Decodes text with {@code other} instead of UTF-8. A byte order mark takes precedence. */
+    public CompleteFiles charset(Charset other) {
+        return new CompleteFiles(location, filter, following, Optional.of(other), partitions);
+    }
+
+    /**
+     * Divides the files among {@code count} partitions by a hash of their names, so that they are read in parallel. Each
+     * partition has a thread, and lists all files. The default is 1. The count cannot change for a job that resumes.
+     *
+     * @throws IllegalArgumentException if {@code count} is less than 1
+     */
+    public CompleteFiles partitions(int count) {
+        if (count < 1) {
+            throw new IllegalArgumentException("partitions: the count must be at least 1, but was " + count);
+        }
+        return new CompleteFiles(location, filter, following, charset, count);
+    }
+
+    /** Returns a source of the lines of these files, which are decompressed and decoded as {@link TextFiles} describes. */
+    public Source<String> lines() {
+        return as(TextFiles.LINES);
+    }
+
+    /** Returns a source of the records that {@code format} makes of the lines. Its parsers run on background threads. */
+    public <T> Source<T> as(FileFormat<T> format) {
+        return source((file, cursor) -> new TextDecoder<>(file, cursor, charset, format));
+    }
+
+    /** Returns a source of the records that {@code format} reads. */
+    public <T> Source<T> as(BinaryFormat<T> format) {
+        return source((file, cursor) -> new BinaryDecoder<>(file, cursor, format));
+    }
+
+    private <T> Source<T> source(FileDecoder.Factory<T> format) {
+        return new StoreSource<>(new StoreInput<>(
+                FolderStore.at(location),
+                filter.isRecursive(),
+                name -> filter.lists(FolderStore.pathOf(name)),
+                following,
+                partitions,
+                format));
+    }
+}

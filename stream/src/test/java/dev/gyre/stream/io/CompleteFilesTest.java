@@ -1,0 +1,200 @@
+package dev.gyre.stream.io;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.Source;
+import dev.gyre.stream.snapshot.MemoryBuckets;
+import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.stream.testing.SourceKit;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class CompleteFilesTest {
+    private final MemoryBuckets buckets = new MemoryBuckets(1);
+    private final SnapshotLocation location = buckets.location("in");
+    private final CompleteFiles files = CompleteFiles.in(location);
+    private final CompleteFiles followed = files.following(Duration.ofMillis(10));
+
+    private void put(String name, byte[] content) {
+        location.open().put(name, List.of(ByteBuffer.wrap(content)));
+    }
+
+    private void put(String name, String text) {
+        put(name, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static byte[] gzip(String text) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        try (var out = new GZIPOutputStream(bytes)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+        return bytes.toByteArray();
+    }
+
+    private static List<String> numbers(int count) {
+        return IntStream.range(0, count).mapToObj(Integer::toString).toList();
+    }
+
+    @Test
+    void patternsSelectFilesThatAreReadInTheOrderOfTheirNames() throws IOException {
+        put("b/2.log.gz", gzip("c\r\nd"));
+        put("a.log.gz", gzip("\uFEFFa\nb\n"));
+        put("notes.txt", "not selected");
+        put("_temporary/3.log.gz", gzip("unfinished"));
+        var url = location;
+        Source<String> lines =
+                CompleteFiles.in(url).recursive().matching("*.log.gz").lines();
+        try (var kit = SourceKit.of(lines)) {
+            assertThat(kit.run()).containsExactly("a", "b", "c", "d");
+            assertThat(kit.isFinished()).isTrue();
+        }
+    }
+
+    @Test
+    void readingResumesWithinFilesAlthoughRequestsFail() throws IOException {
+        var text = String.join("\n", numbers(3_000));
+        put("plain", text);
+        put("packed", gzip(text));
+        buckets.failAtRate(0.1);
+        try (var kit = SourceKit.of(files.lines())) {
+            assertThat(kit.run())
+                    .isEqualTo(Stream.of(numbers(3_000), numbers(3_000))
+                            .flatMap(List::stream)
+                            .toList());
+        }
+    }
+
+    @Test
+    void partitionsShareTheFilesOfAFolder(@TempDir Path folder) throws IOException {
+        for (var number : numbers(12)) {
+            Files.writeString(folder.resolve(number), number);
+        }
+        try (var kit =
+                SourceKit.of(CompleteFiles.in(folder).partitions(3).lines()).batch(100)) {
+            assertThat(kit.run()).containsExactlyInAnyOrderElementsOf(numbers(12));
+            assertThat(kit.finished()).hasSize(3);
+        }
+    }
+
+    @Test
+    void newFileIsFoundWhateverItsNameAndOneThatReturnsIsNotReadAgain() {
+        put("m", "1");
+        try (var kit = SourceKit.of(followed.lines())) {
+            assertThat(kit.run()).containsExactly("1");
+            var restore = buckets.backUp();
+            location.open().delete("m");
+            put("a", "2");
+            assertThat(kit.run()).containsExactly("2");
+            restore.run();
+            assertThat(kit.run()).isEmpty();
+            assertThat(kit.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void replacedFileCausesAWarning() {
+        put("a", "1");
+        try (var kit = SourceKit.of(followed.lines())) {
+            kit.checkReplacement(() -> put("a", "2\n3"));
+            assertThat(kit.warnings()).singleElement().asString().contains("does not read s3://bucket/in/a again");
+        }
+    }
+
+    @Test
+    void fileThatIsDeletedBeforeItsEndFailsTheJobUntilItIsExcluded() {
+        put("a", String.join("\n", numbers(2_000)));
+        put("b", "next");
+        Object position;
+        try (var kit = SourceKit.of(files.lines())) {
+            kit.step();
+            position = kit.positions().get("0");
+            location.open().delete("a");
+            assertThatThrownBy(kit::run)
+                    .isInstanceOf(PermanentFailure.class)
+                    .hasMessageContaining("in/a\" was deleted before");
+        }
+        var read = new ArrayList<String>();
+        try (var partition = files.excluding("a").lines().open("0", Optional.ofNullable(position))) {
+            await().pollInSameThread()
+                    .until(() -> partition.poll(new Collecting(read), 10).equals(Polled.FINISHED));
+        }
+        assertThat(read).containsExactly("next");
+    }
+
+    private record Collecting(List<String> values) implements Output<String> {
+        @Override
+        public void emit(String value) {
+            values.add(value);
+        }
+
+        @Override
+        public void emit(String value, long time) {
+            emit(value);
+        }
+    }
+
+    @Test
+    void restOfATruncatedFileIsRejected() throws IOException {
+        var whole = gzip(String.join("\n", numbers(2_000)));
+        put("a.gz", Arrays.copyOf(whole, whole.length - 200));
+        put("b", "next");
+        try (var kit = SourceKit.of(files.lines()).batch(10_000)) {
+            assertThat(kit.run()).startsWith("0").endsWith("next");
+            assertThat(kit.rejected())
+                    .singleElement()
+                    .satisfies(failed ->
+                            assertThat(failed.record().origin()).isEqualTo("the rest of s3://bucket/in/a.gz"));
+        }
+    }
+
+    @Test
+    void outageIsNotIdleness() {
+        put("a", "1");
+        try (var kit = SourceKit.of(followed.lines())) {
+            kit.checkOutage(() -> buckets.refuse(request -> true), () -> buckets.refuse(request -> false));
+        }
+    }
+
+    @Test
+    void positionsAreNotAppliedToAnotherLocation() {
+        put("a", "1");
+        var other = buckets.location("other");
+        other.open().put("a", List.of(StandardCharsets.UTF_8.encode("2\n3")));
+        try (var kit = SourceKit.of(files.lines())) {
+            kit.checkOtherInput(CompleteFiles.in(other).lines());
+        }
+    }
+
+    @Test
+    void emptyLocationCausesAWarning() {
+        put("sub/a", "1");
+        try (var kit = SourceKit.of(files.lines())) {
+            assertThat(kit.run()).isEmpty();
+            assertThat(kit.warnings())
+                    .singleElement()
+                    .asString()
+                    .contains("finds no files in s3://bucket/in", "recursive()");
+        }
+    }
+}
