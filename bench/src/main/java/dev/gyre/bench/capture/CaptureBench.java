@@ -78,11 +78,11 @@ public final class CaptureBench {
             sql.execute("VACUUM ANALYZE orders");
             var load = run(command, rows);
             sql.execute("""
-DO $$ BEGIN FOR first IN 1..%d BY 50 LOOP
-  UPDATE orders SET amount = amount + 1, is_paid = true WHERE id BETWEEN first AND first + 49;
+DO $$ BEGIN FOR low IN 1..%d BY 50 LOOP
+  UPDATE orders SET amount = amount + 1, is_paid = true WHERE id BETWEEN low AND low + 49;
   %s;
   COMMIT;
-END LOOP; END $$""".formatted(rows, INSERT.formatted("first + " + rows, "first + 49 + " + rows)));
+END LOOP; END $$""".formatted(rows, INSERT.formatted("low + " + rows, "low + 49 + " + rows)));
             var log = run(command, 2 * rows);
             System.out.printf(
                     Locale.ROOT,
