@@ -2,7 +2,7 @@ package dev.gyre.formats;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import dev.gyre.core.types.Presence;
-import dev.gyre.formats.mapping.FieldNames;
+import dev.gyre.formats.names.FieldNames;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;

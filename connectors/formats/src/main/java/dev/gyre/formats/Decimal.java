@@ -12,7 +12,9 @@ import java.lang.annotation.Target;
  * does not fit is a bad record, and is never rounded.
  *
  * <pre>{@code
- * record Price(String product, @Decimal(precision = 12, scale = 2) BigDecimal amount) {}
+ * record Price(
+ *         String product,
+ *         @Decimal(precision = 12, scale = 2) BigDecimal amount) {}
  * }</pre>
  *
  * @since 0.3.0

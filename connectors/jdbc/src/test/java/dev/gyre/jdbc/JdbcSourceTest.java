@@ -121,7 +121,10 @@ class JdbcSourceTest {
                             + " ('1969-12-31 23:59:59.5'), ('2026-03-29 02:30'), ('9999-12-31'), ('infinity'), (NULL)");
             try (var kit = SourceKit.of(source("at"))) {
                 assertThat(kit.run()).as(type).isEqualTo(range(1, 8));
-                assertThat(kit.warnings()).singleElement().asString().contains("is read up to at = infinity");
+                assertThat(kit.warnings())
+                        .satisfiesExactly(
+                                nulls -> assertThat(nulls).contains("is null"),
+                                ahead -> assertThat(ahead).contains("is read up to at = infinity"));
             }
             assertThat(readOnce(source("at").partitions(3))).as(type).containsExactlyInAnyOrderElementsOf(range(1, 8));
         }

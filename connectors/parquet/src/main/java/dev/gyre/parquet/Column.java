@@ -6,6 +6,7 @@ import dev.gyre.formats.mapping.Scalar;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,7 +93,7 @@ record Column(
                                 .toList(),
                         fields -> fields);
             case LIST -> new Layout.ListOf(content().layout(), value -> List.of(), elements -> elements);
-            case MAP -> new Layout.MapOf(content().layout(), value -> Map.of(), Column::entries);
+            case MAP -> new Layout.MapOf(content().layout(), value -> Collections.emptyMap(), Column::entries);
         };
         return isOptional ? new Layout.OrNull(present) : present;
     }

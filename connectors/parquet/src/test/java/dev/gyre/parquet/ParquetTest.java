@@ -73,6 +73,10 @@ class ParquetTest {
 
     record Click(long id, String page) {}
 
+    record Price(
+            String product,
+            @Decimal(precision = 12, scale = 2) BigDecimal amount) {}
+
     private static final Values VALUES = new Values(
             true,
             (byte) -1,
@@ -214,9 +218,7 @@ class ParquetTest {
 
     @Test
     void valueThatDoesNotFitFailsOnlyItsRecord() {
-        record Price(
-                String product,
-                @Decimal(precision = 12, scale = 2) BigDecimal amount) {}
+
         var encoder = Parquet.of(Price.class).newEncoder();
         assertThatThrownBy(() -> encoder.encode(new Price("a", new BigDecimal("0.001"))))
                 .hasMessageContaining("Price.amount is invalid: 0.001 does not fit");
@@ -247,10 +249,11 @@ class ParquetTest {
                 .hasMessageContaining("More.referrer is not among the fields [id, page]");
     }
 
-    @Test
-    void fileOfAnotherFormatIsRejectedAsAWhole() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "id,page\n1,a\n"})
+    void fileOfAnotherFormatIsRejectedAsAWhole(String content) throws IOException {
         write(Click.class, clicks(1));
-        Files.writeString(folder.resolve("a.parquet"), "id,page\n1,a\n");
+        Files.writeString(folder.resolve("a.parquet"), content);
         try (var kit = kit(Click.class)) {
             assertThat(kit.run()).isEqualTo(clicks(1));
             assertThat(kit.rejected())

@@ -14,6 +14,9 @@ record Capture<T>(
         RowType<T> type,
         String slot,
         boolean hasTruncations) {
+    static final String START_AGAIN =
+            "To load the table again, empty the job's output, and start it without its state and with a new slot";
+
     /** The seconds after which a server that does not answer counts as unreachable. */
     private static final String TIMEOUT_SECONDS = "60";
 
@@ -62,8 +65,7 @@ record Capture<T>(
 
     /** Returns the failure for changes that the server no longer has. */
     PermanentFailure loss(String cause) {
-        return failure("has lost changes, because " + cause
-                + ". Start the job without its state and with a new slot, to load the table again");
+        return failure("has lost changes, because " + cause + ". " + START_AGAIN);
     }
 
     /** Leaves out the URL and the properties, which may contain a password. */

@@ -14,7 +14,8 @@ import java.util.stream.Collectors;
  */
 record CapturedTable(long oid, String name, List<Column> columns, List<Column> key) {
     private static final String TABLE = """
-        SELECT c.oid, format('%I.%I', n.nspname, c.relname), c.relkind = 'r' AND c.relpersistence = 'p',
+        SELECT c.oid, format('%I.%I', n.nspname, c.relname), c.relkind = 'r' AND c.relpersistence = 'p'
+                       AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid),
                c.relreplident = 'f', current_setting('wal_level')
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = to_regclass(?)""";
 
@@ -54,7 +55,7 @@ record CapturedTable(long oid, String name, List<Column> columns, List<Column> k
         }
         if (!Sql.isTrue(table.get(2))) {
             throw capture.failure(
-                    "is a view, or is partitioned, unlogged or foreign. Only the changes of an ordinary table can be captured");
+                    "is a view, has child tables, or is partitioned, unlogged or foreign. Only the changes of an ordinary table can be captured");
         }
         if (!Sql.isTrue(table.get(3))) {
             throw capture.failure(

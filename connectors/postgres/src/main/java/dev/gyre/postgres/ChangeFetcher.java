@@ -7,6 +7,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.postgresql.replication.LogSequenceNumber;
 import org.postgresql.replication.PGReplicationStream;
 import org.slf4j.Logger;
@@ -57,7 +58,15 @@ record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundT
         var from = feed.position();
         if (from.isStart()) {
             feed.warnings = List.of();
-            slot.create(table);
+            if (feed.hasFoundSlot == null) {
+                feed.hasFoundSlot = slot.exists();
+            }
+            feed.creatingSinceNanos = OptionalLong.of(System.nanoTime());
+            try {
+                slot.create(table);
+            } finally {
+                feed.creatingSinceNanos = OptionalLong.empty();
+            }
             from = new Position(slot.origin(table), slot.range().confirmed(), 0, List.of(), 0);
         }
         check(slot, from);

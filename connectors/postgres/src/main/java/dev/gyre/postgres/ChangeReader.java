@@ -9,6 +9,7 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.connector.BackgroundThread;
 import dev.gyre.stream.connector.ReadAhead;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
@@ -17,12 +18,16 @@ import java.util.List;
 final class ChangeReader<T> implements Source.Partition<Change<T>> {
     private static final Polled WAIT = Polled.later(Duration.ofMillis(10));
 
+    private static final Duration NOTABLE_WAIT = Duration.ofSeconds(5);
+
+    private final Capture<T> capture;
     private final Feed<T> feed;
     private final BackgroundThread thread;
     private Iterator<Step<T>> steps = Collections.emptyIterator();
     private Position position;
 
     ChangeReader(Capture<T> capture, Position position, ReadAhead readAhead) {
+        this.capture = capture;
         this.position = position;
         this.feed = new Feed<>(readAhead.newQueue(this::wake), position);
         this.thread = BackgroundThread.start("postgres-" + capture.slot(), new ChangeFetcher<>(capture, feed));
@@ -69,7 +74,18 @@ final class ChangeReader<T> implements Source.Partition<Change<T>> {
 
     @Override
     public List<String> partitionWarnings() {
-        return feed.warnings;
+        var warnings = new ArrayList<>(feed.warnings);
+        if (Boolean.TRUE.equals(feed.hasFoundSlot)) {
+            warnings.add("loads " + capture + " from the start, although the slot " + capture.slot()
+                    + " existed. If an earlier run has lost its state, its output"
+                    + " keeps the rows that were deleted since, and must be emptied first");
+        }
+        if (feed.creatingSinceNanos.stream().anyMatch(since -> System.nanoTime() - since > NOTABLE_WAIT.toNanos())) {
+            warnings.add(
+                    "the creation of the slot " + capture.slot()
+                            + " waits for the open transactions of the server to end. Find them by backend_xid in pg_stat_activity");
+        }
+        return warnings;
     }
 
     @Override

@@ -4,7 +4,9 @@ import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.connector.ReadAhead;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The steps of one reader, on their way from its background thread to the worker, and what else the two share. */
 final class Feed<T> {
@@ -24,6 +26,12 @@ final class Feed<T> {
 
     volatile ReadStatus status = ReadStatus.BEHIND;
     volatile List<String> warnings = List.of();
+
+    /** Whether the slot was there before this reader first started. It is null until that is known. */
+    volatile @Nullable Boolean hasFoundSlot;
+
+    /** Since when the slot is being created, by {@link System#nanoTime}. */
+    volatile OptionalLong creatingSinceNanos = OptionalLong.empty();
 
     // Only the background thread uses these.
     private List<Step<T>> batch = new ArrayList<>();

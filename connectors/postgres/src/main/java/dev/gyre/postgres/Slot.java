@@ -37,6 +37,11 @@ record Slot(Connection control, Capture<?> capture) {
      */
     record Range(long confirmed, long end) {}
 
+    /** Returns whether the server has the slot. */
+    boolean exists() throws SQLException {
+        return !Sql.rows(control, SLOT, capture.slot()).isEmpty();
+    }
+
     /** Creates the publication and the slot unless they exist. This waits for the open transactions that have written. */
     void create(CapturedTable table) throws SQLException {
         if (publication(table).isEmpty()) {
@@ -50,7 +55,7 @@ record Slot(Connection control, Capture<?> capture) {
                 throw e;
             }
         }
-        if (Sql.rows(control, SLOT, capture.slot()).isEmpty()) {
+        if (!exists()) {
             Sql.value(control, "SELECT pg_create_logical_replication_slot(?, 'pgoutput')", capture.slot());
         }
     }
@@ -68,7 +73,10 @@ record Slot(Connection control, Capture<?> capture) {
         if (found.isEmpty() || !Sql.isTrue(found.getFirst().get(0))) {
             throw capture.failure("needs the publication " + capture.slot()
                     + ", with all its rows, columns and kinds of change, but that "
-                    + (found.isEmpty() ? "has been dropped" : "publishes less") + ". Start a new job with a new slot");
+                    + (found.isEmpty()
+                            ? "has been dropped"
+                            : "publishes less, or was made for another table than the one that has this name now")
+                    + ". " + Capture.START_AGAIN);
         }
         return "server " + found.getFirst().get(2) + ", table " + table.oid() + ", key "
                 + table.key().stream().map(CapturedTable.Column::number).toList() + ", publication "

@@ -1,6 +1,5 @@
 package dev.gyre.postgres;
 
-import java.util.regex.Pattern;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
@@ -21,15 +20,17 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Converts PostgreSQL's text of values to Java's types. */
 final class TextValues {
-    private static final Pattern TIMESTAMP = Pattern.compile("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(?:\\.\\d{1,9})?");
-private static final int FRACTION_START = "2026-01-02 03:04:05.".length();
-private static final int NANO_DIGITS = 9;
+    private static final Pattern TIMESTAMP =
+            Pattern.compile("\\d{4}-\\d\\d-\\d\\d \\d\\d:\\d\\d:\\d\\d(?:\\.\\d{1,9})?");
+    private static final int FRACTION_START = "2026-01-02 03:04:05.".length();
+    private static final int NANO_DIGITS = 9;
 
-/** Stands for every type of column. */
+    /** Stands for every type of column. */
     private static final Set<String> ANY = Set.of();
 
     private static final Map<Class<?>, Conversion> BY_CLASS = Map.ofEntries(
@@ -96,19 +97,28 @@ private static final int NANO_DIGITS = 9;
                 .orElseThrow(() -> new IllegalArgumentException(type.getSimpleName() + " has no such constant"));
     }
 
-/** Parses {@code 2026-01-02 03:04:05.678}. With a {@code DateTimeFormatter}, this took half the time of a load. */
-static LocalDateTime timestamp(String text) {
-if (!TIMESTAMP.matcher(text).matches()) {
-throw new IllegalArgumentException("it is not a time in the years 1 to 9999");
-}
-int nanos = 0;
-for (int at = FRACTION_START; at < FRACTION_START + NANO_DIGITS; at++) {
-nanos = 10 * nanos + (at < text.length() ? text.charAt(at) - '0' : 0);
-}
-return LocalDateTime.of(Integer.parseInt(text, 0, 4, 10), twoDigits(text, 5), twoDigits(text, 8), twoDigits(text, 11), twoDigits(text, 14), twoDigits(text, 17), nanos);
-}
+    /** Parses {@code 2026-01-02 03:04:05.678}. With a {@code DateTimeFormatter}, this took half the time of a load. */
+    static LocalDateTime timestamp(String text) {
+        if (!TIMESTAMP.matcher(text).matches()) {
+            throw new IllegalArgumentException("it is not a time in the years 1 to 9999");
+        }
+        int nanos = 0;
+        for (int at = FRACTION_START; at < FRACTION_START + NANO_DIGITS; at++) {
+            nanos = 10 * nanos + (at < text.length() ? text.charAt(at) - '0' : 0);
+        }
+        return LocalDateTime.of(
+                Integer.parseInt(text, 0, 4, 10),
+                twoDigits(text, 5),
+                twoDigits(text, 8),
+                twoDigits(text, 11),
+                twoDigits(text, 14),
+                twoDigits(text, 17),
+                nanos);
+    }
 
-private static int twoDigits(String text, int at) { return Integer.parseInt(text, at, at + 2, 10); }
+    private static int twoDigits(String text, int at) {
+        return Integer.parseInt(text, at, at + 2, 10);
+    }
 
     private static OffsetDateTime inUtc(String text) {
         if (!text.endsWith("+00")) {

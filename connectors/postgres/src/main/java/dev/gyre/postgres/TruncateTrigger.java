@@ -24,18 +24,18 @@ final class TruncateTrigger {
 
     /** It runs as its owner, who may read all rows, and with the settings of {@link Capture}, so that values have the same text. */
     private static final String FUNCTION = """
-CREATE FUNCTION %s() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
+RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER
 SET search_path = pg_catalog, pg_temp SET row_security = off SET TimeZone = 'UTC' SET DateStyle = ISO
 SET bytea_output = hex SET extra_float_digits = 3 SET IntervalStyle = iso_8601 AS $$
 DECLARE
   prefix text := 'gyre truncate ' || TG_RELID;
 BEGIN
-  IF current_setting('transaction_isolation') LIKE 'read %%' THEN
+  IF current_setting('transaction_isolation') LIKE 'read %' THEN
     PERFORM pg_logical_emit_message(true, prefix, convert_to('C(' ||
         string_agg('"' || regexp_replace(attname, '(["\\\\])', '\\1\\1', 'g') || '"', ',' ORDER BY attnum) || ')', 'UTF8'))
       FROM pg_attribute WHERE attrelid = TG_RELID AND attnum > 0 AND NOT attisdropped;
     EXECUTE format($q$SELECT count(pg_logical_emit_message(true, $1, convert_to('R' || ROW(t.*)::text, 'UTF8')))
-                      FROM ONLY %%s t$q$, TG_RELID::regclass) USING prefix;
+                      FROM ONLY %s t$q$, TG_RELID::regclass) USING prefix;
     PERFORM pg_logical_emit_message(true, prefix, 'E'::text);
   END IF;
   RETURN NULL;
@@ -67,7 +67,7 @@ FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = ?::oid
         var statements = String.join(
                 ";\n",
                 "DROP FUNCTION IF EXISTS " + function + " CASCADE",
-                FUNCTION.formatted(function),
+                "CREATE FUNCTION " + function + "() " + FUNCTION,
                 "CREATE TRIGGER gyre_truncate BEFORE TRUNCATE ON " + table.name() + " EXECUTE FUNCTION " + function
                         + "()",
                 "REVOKE EXECUTE ON FUNCTION " + function + " FROM PUBLIC",

@@ -146,6 +146,21 @@ class PostgresSourceTest {
     }
 
     @Test
+    void startWithoutAPositionOnAnExistingSlotCausesAWarning() {
+        try (var first = loaded()) {
+            assertThat(first.partition().partitionWarnings()).isEmpty();
+        }
+        database.awaitFreeSlot();
+        try (var second = new Reading<>(database.source(Item.class))) {
+            assertThat(second.next(1)).containsExactly(FIRST);
+            assertThat(second.partition().partitionWarnings())
+                    .singleElement()
+                    .asString()
+                    .contains("existed", "must be emptied");
+        }
+    }
+
+    @Test
     void droppedSlotIsNoticedAsALoss() {
         database.createTable("id INT PRIMARY KEY, name TEXT");
         database.run("INSERT INTO t VALUES (1, 'a')");
@@ -256,6 +271,7 @@ class PostgresSourceTest {
         ALTER TABLE t REPLICA IDENTITY DEFAULT | Run ALTER TABLE public.t REPLICA IDENTITY FULL
         ALTER TABLE t DROP CONSTRAINT t_pkey   | needs a primary key
         ALTER TABLE t SET UNLOGGED             | Only the changes of an ordinary table
+        CREATE TABLE child () INHERITS (t)     | has child tables
         ALTER TABLE t ALTER id TYPE BIGINT     | id of type int8, whose values do not fit Item.id
         """)
     void unfitTableIsRefusedAtTheStart(String statement, String reason) {

@@ -54,7 +54,7 @@ final class AvroDerivation {
                 schemaOf(component.slot()),
                 null,
                 component.slot().isRequired() ? null : Schema.Field.NULL_DEFAULT_VALUE);
-        component.names().all().stream().skip(1).forEach(field::addAlias);
+        component.names().stream().skip(1).forEach(field::addAlias);
         return field;
     }
 

@@ -15,6 +15,7 @@ import org.apache.avro.data.TimeConversions;
 import org.apache.avro.generic.GenericData;
 import org.apache.avro.generic.GenericFixed;
 import org.apache.avro.generic.IndexedRecord;
+import org.apache.avro.util.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /** Describes an Avro schema as a {@link Layout}. */
@@ -59,7 +60,7 @@ final class AvroLayout {
             case LONG -> new Layout.Single(Scalar.LONG);
             case FLOAT -> new Layout.Single(Scalar.FLOAT);
             case DOUBLE -> new Layout.Single(Scalar.DOUBLE);
-            case STRING -> new Layout.Single(Scalar.STRING, Object::toString, value -> value);
+            case STRING -> new Layout.Single(Scalar.STRING, AvroLayout::text, value -> value);
             case BYTES ->
                 new Layout.Single(
                         Scalar.BYTES, value -> bytes((ByteBuffer) value), value -> ByteBuffer.wrap((byte[]) value));
@@ -110,6 +111,15 @@ final class AvroLayout {
             record.put(i, values.get(i));
         }
         return record;
+    }
+
+    /** Returns a string. The library would replace bytes that are not valid. */
+    private static Object text(Object value) {
+        var text = value.toString();
+        if (text.indexOf('\uFFFD') >= 0 && value instanceof Utf8 stored && !stored.equals(new Utf8(text))) {
+            throw new IllegalArgumentException("the bytes are not valid UTF-8");
+        }
+        return text;
     }
 
     private static byte[] bytes(ByteBuffer buffer) {

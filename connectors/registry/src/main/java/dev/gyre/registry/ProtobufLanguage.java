@@ -40,11 +40,24 @@ final class ProtobufLanguage implements SchemaLanguage {
         return (bytes, offset) -> {
             var in = CodedInputStream.newInstance(bytes, offset, bytes.length - offset);
             var message = readPath(file, in);
-            var convert = readers.computeIfAbsent(message, absent -> Mapping.reader(type, ProtobufLayout.of(message)));
+            var convert = readers.computeIfAbsent(message, absent -> reader(message, type));
             var value = DynamicMessage.parseFrom(message, in);
             in.checkLastTagWas(0);
             return convert.apply(value);
         };
+    }
+
+    /** Refuses another message of a schema that has one with the record's name, even if its fields happen to fit. */
+    private static UnaryOperator<Object> reader(Descriptor message, DataType type) {
+        if (!message.getName().equals(nameOf(type))
+                && find(message.getFile().getMessageTypes(), nameOf(type)).isPresent()) {
+            throw new SchemaMismatch("the record holds its message " + message.getFullName());
+        }
+        return Mapping.reader(type, ProtobufLayout.of(message));
+    }
+
+    private static String nameOf(DataType type) {
+        return ((DataType.Struct) type).shape().type().getSimpleName();
     }
 
     private static Descriptor readPath(FileDescriptor file, CodedInputStream in) throws IOException {
@@ -65,7 +78,7 @@ final class ProtobufLanguage implements SchemaLanguage {
 
     @Override
     public Encoder encoder(RegisteredSchema schema, DataType type) {
-        var name = ((DataType.Struct) type).shape().type().getSimpleName();
+        var name = nameOf(type);
         var messages = ProtoFiles.parse(schema).getMessageTypes();
         var message = find(messages, name)
                 .or(() -> messages.stream().findFirst())

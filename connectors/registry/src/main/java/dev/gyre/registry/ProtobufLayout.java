@@ -36,10 +36,7 @@ final class ProtobufLayout {
                     Scalar.INSTANT,
                     value -> Instant.ofEpochSecond(
                             (Long) get(value, fields.get(0)), (Integer) get(value, fields.get(1))),
-                    value -> create(
-                            message,
-                            Arrays.<@Nullable Object>asList(
-                                    ((Instant) value).getEpochSecond(), ((Instant) value).getNano())));
+                    value -> timestamp(message, (Instant) value));
         }
         if (message.getFile().getName().equals(WRAPPERS) && single(fields.getFirst()) instanceof Layout.Single inner) {
             return new Layout.Single(
@@ -51,6 +48,10 @@ final class ProtobufLayout {
         }
         return new Layout.Struct(
                 () -> fields.stream().map(ProtobufLayout::field).toList(), values -> create(message, values));
+    }
+
+    private static Object timestamp(Descriptor type, Instant time) {
+        return create(type, Arrays.<@Nullable Object>asList(time.getEpochSecond(), time.getNano()));
     }
 
     private static Object get(Object message, FieldDescriptor field) {

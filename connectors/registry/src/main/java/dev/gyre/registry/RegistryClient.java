@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -35,6 +36,8 @@ import java.util.function.Supplier;
 final class RegistryClient {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String CONTENT_TYPE = "application/vnd.schemaregistry.v1+json";
+    private static final Executor BACKGROUND =
+            task -> Thread.ofVirtual().name("gyre-registry").start(task);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /** How long a worker waits for a schema. The request continues afterwards, and the worker asks again. */
@@ -49,6 +52,8 @@ final class RegistryClient {
     /** The codes with which a registry says that it has no such subject, version or schema. */
     private static final List<Integer> ABSENT_CODES = List.of(40401, 40402, 40403);
 
+    private static final int CONFLICT = 409;
+    private static final int REPEATS_AFTER_CONFLICT = 2;
     private static final int QUOTED_CHARS = 400;
 
     private final String url;
@@ -80,9 +85,8 @@ final class RegistryClient {
         var started = new CompletableFuture<Optional<RegisteredSchema>>();
         var earlier = byId.putIfAbsent(id, started);
         if (earlier == null) {
-            var unused = started.completeAsync(
-                    () -> request("/schemas/ids/" + id, Optional.empty()).map(found -> resolve(id, found)),
-                    task -> Thread.ofVirtual().name("gyre-registry").start(task));
+            var unused =
+                    started.completeAsync(() -> get("/schemas/ids/" + id).map(found -> resolve(id, found)), BACKGROUND);
         }
         var request = Objects.requireNonNullElse(earlier, started);
         try {
@@ -106,6 +110,12 @@ final class RegistryClient {
         }
     }
 
+    /** Asks in the background whether the registry says that it has no schema with this id. An outage does not count. */
+    Future<Boolean> isLost(int id) {
+        return CompletableFuture.supplyAsync(() -> get("/schemas/ids/" + id).isEmpty(), BACKGROUND)
+                .exceptionally(outage -> false);
+    }
+
     /** Makes the next {@link #schema} with this id ask the registry again. */
     void forget(int id) {
         byId.remove(id);
@@ -113,14 +123,24 @@ final class RegistryClient {
 
     /** Returns the latest schema of a subject, if it has any. */
     Optional<RegisteredSchema> latest(String subject) {
-        return request(versions(subject) + "/latest", Optional.empty())
+        return get(versions(subject) + "/latest")
                 .map(found -> resolve(found.path("id").asInt(), found));
     }
 
-    /** Adds a schema to a subject unless it has it, and returns the id. */
+    /**
+     * Adds a schema to a subject unless it has it, and returns the id. Apicurio Registry answers with a conflict, as for an incompatible
+     * schema, if another worker creates the same subject at that moment. So a conflict counts only if it occurs again.
+     */
     int register(String subject, String language, String text) {
-        var body = JSON.createObjectNode().put("schema", text).put("schemaType", language);
-        return request(versions(subject), Optional.of(body.toString()))
+        var body = Optional.of(JSON.createObjectNode()
+                .put("schema", text)
+                .put("schemaType", language)
+                .toString());
+        var response = send(versions(subject), body);
+        for (int repeats = 0; response.statusCode() == CONFLICT && repeats < REPEATS_AFTER_CONFLICT; repeats++) {
+            response = send(versions(subject), body);
+        }
+        return interpret(response)
                 .map(answer -> answer.path("id"))
                 .filter(JsonNode::isInt)
                 .orElseThrow(() -> failure("has not registered the schema of subject " + subject + ". Check the URL"))
@@ -153,7 +173,7 @@ final class RegistryClient {
             if (seen.add(name)) {
                 var path = versions(reference.path("subject").asText()) + "/"
                         + reference.path("version").asInt();
-                var found = request(path + "?deleted=true", Optional.empty())
+                var found = get(path + "?deleted=true")
                         .orElseThrow(() -> failure("has lost " + path + ", to which another schema refers"));
                 addReferences(found, seen, texts);
                 texts.put(name, textOf(found));
@@ -161,8 +181,13 @@ final class RegistryClient {
         }
     }
 
-    /** Sends a GET, or a POST of {@code body}, and returns the answer. It is empty if the registry has no such thing. */
-    private Optional<JsonNode> request(String path, Optional<String> body) {
+    /** Returns the answer to a GET, which is empty if the registry has no such thing. */
+    private Optional<JsonNode> get(String path) {
+        return interpret(send(path, Optional.empty()));
+    }
+
+    /** Sends a GET, or a POST of {@code body}. */
+    private HttpResponse<String> send(String path, Optional<String> body) {
         var request =
                 HttpRequest.newBuilder(URI.create(url + path)).header("Accept", CONTENT_TYPE + ", application/json");
         try {
@@ -178,8 +203,7 @@ final class RegistryClient {
         // A request's own timeout would not cover the body of the answer.
         var answer = http.orElseGet(() -> Shared.HTTP).sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
         try {
-            return interpret(
-                    (body.isPresent() ? "POST " : "GET ") + path, answer.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
+            return answer.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
             throw unavailable("does not answer (" + e.getCause() + "). Check that it is running at this address", e);
         } catch (TimeoutException e) {
@@ -192,7 +216,9 @@ final class RegistryClient {
         }
     }
 
-    private Optional<JsonNode> interpret(String request, HttpResponse<String> response) {
+    private Optional<JsonNode> interpret(HttpResponse<String> response) {
+        var request =
+                response.request().method() + " " + response.request().uri().getRawPath();
         int status = response.statusCode();
         var json = parse(response.body());
         if (status == 200 && json.isObject()) {
@@ -212,7 +238,7 @@ final class RegistryClient {
         throw failure(answer
                 + switch (status) {
                     case 401, 403 -> ". Check the credentials and their permissions";
-                    case 409 ->
+                    case CONFLICT ->
                         ". The schema is not compatible with the earlier ones of the subject. A new component must be Optional or @Nullable";
                     case 422 -> ". The schema is invalid";
                     default -> ". Check that the URL is that of Confluent's API";

@@ -3,6 +3,7 @@ package dev.gyre.registry;
 import dev.gyre.formats.mapping.SchemaMismatch;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serializer;
@@ -87,15 +88,15 @@ public final class RegistryFormat<T> {
 
     /** Returns a new serializer of values, for one thread. It writes null as null, and contacts the registry with the first value for each topic. */
     public Serializer<T> valueSerializer() {
-        return serializer("-value");
+        return serializer("-value", System::nanoTime);
     }
 
     /** Returns a new serializer of keys, which is otherwise like a {@link #valueSerializer}. */
     public Serializer<T> keySerializer() {
-        return serializer("-key");
+        return serializer("-key", System::nanoTime);
     }
 
-    private Serializer<T> serializer(String suffix) {
-        return new RegistrySerializer<>(binding, schema, topic -> subject.orElse(topic + suffix));
+    Serializer<T> serializer(String suffix, LongSupplier clock) {
+        return new RegistrySerializer<>(binding, schema, topic -> subject.orElse(topic + suffix), clock);
     }
 }

@@ -5,26 +5,67 @@ import dev.gyre.stream.api.PermanentFailure;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Serializer;
 import org.jspecify.annotations.Nullable;
 
-/** A serializer in Confluent's wire format. It keeps ids only for its own life, so a restarted job notices a registry that has lost them. */
+/**
+ * A serializer in Confluent's wire format. Nobody can read a record whose schema the registry has lost, so a serializer keeps ids
+ * only for its own life, and checks them in the background while it is used.
+ */
 final class RegistrySerializer<T> implements Serializer<T> {
+    static final Duration CHECK_INTERVAL = Duration.ofSeconds(30);
+
+    private final LongSupplier clock;
     private final Binding<T> binding;
     private final Supplier<Optional<String>> ownSchema;
     private final UnaryOperator<String> subjectOfTopic;
     private final Map<String, Plan> byTopic = new TreeMap<>();
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    private record Plan(int id, SchemaLanguage.Encoder encoder) {}
+    /** The schema of one topic. */
+    private final class Plan {
+        final int id;
+        final SchemaLanguage.Encoder encoder;
+        private Future<Boolean> isLost = CompletableFuture.completedFuture(false);
+        private long checkedNanos = clock.getAsLong();
 
-    RegistrySerializer(Binding<T> binding, Supplier<Optional<String>> ownSchema, UnaryOperator<String> subjectOfTopic) {
+        Plan(int id, SchemaLanguage.Encoder encoder) {
+            this.id = id;
+            this.encoder = encoder;
+        }
+
+        void check(String topic) {
+            if (!isLost.isDone()) {
+                return;
+            }
+            if (isLost.resultNow()) {
+                throw binding.registry()
+                        .failure("has lost schema " + id + ", without which the records of topic " + topic
+                                + " cannot be read. Restore its data, and resume the job");
+            }
+            if (clock.getAsLong() - checkedNanos >= CHECK_INTERVAL.toNanos()) {
+                checkedNanos = clock.getAsLong();
+                isLost = binding.registry().isLost(id);
+            }
+        }
+    }
+
+    RegistrySerializer(
+            Binding<T> binding,
+            Supplier<Optional<String>> ownSchema,
+            UnaryOperator<String> subjectOfTopic,
+            LongSupplier clock) {
+        this.clock = clock;
         this.binding = binding;
         this.ownSchema = ownSchema;
         this.subjectOfTopic = subjectOfTopic;
@@ -36,15 +77,16 @@ final class RegistrySerializer<T> implements Serializer<T> {
             return null;
         }
         var plan = byTopic.computeIfAbsent(topic, absent -> plan(subjectOfTopic.apply(topic)));
+        plan.check(topic);
         out.reset();
         out.writeBytes(ByteBuffer.allocate(Binding.HEADER_BYTES)
                 .put(Binding.MAGIC)
-                .putInt(plan.id())
+                .putInt(plan.id)
                 .array());
         try {
-            plan.encoder().encode(value, out);
+            plan.encoder.encode(value, out);
         } catch (IOException | RuntimeException e) {
-            throw new SerializationException("not writable with schema " + plan.id() + ": " + e.getMessage(), e);
+            throw new SerializationException("not writable with schema " + plan.id + ": " + e.getMessage(), e);
         }
         return out.toByteArray();
     }

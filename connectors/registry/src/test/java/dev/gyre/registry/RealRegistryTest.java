@@ -22,12 +22,15 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.apache.kafka.common.errors.SerializationException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -43,7 +46,7 @@ class RealRegistryTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private static RegistryServer server;
-    private static String url;
+    private static String url = "";
 
     enum Status {
         NEW,
@@ -113,6 +116,21 @@ class RealRegistryTest {
         assertThat(registry.avro(Long.class).keySerializer().serialize("wire", 1L))
                 .isEqualTo(framed(client.latest("wire-key").orElseThrow().id(), "02"));
         assertThat(read(orders, bytes)).isEqualTo(new Order(-2, "ab"));
+        bytes[bytes.length - 1] = -1;
+        assertThatThrownBy(() -> read(orders, bytes)).hasMessageContaining("not valid UTF-8");
+    }
+
+    @Test
+    void workersThatCreateASubjectTogetherAllSucceed() throws Exception {
+        try (var workers = Executors.newFixedThreadPool(4)) {
+            for (int round = 0; round < 10; round++) {
+                var topic = "together-" + round;
+                Callable<byte[]> first = () -> write(registry.avro(Line.class), topic, new Line("a", 1));
+                for (var bytes : workers.invokeAll(Collections.nCopies(4, first))) {
+                    assertThat(read(registry.avro(Line.class), bytes.get())).isEqualTo(new Line("a", 1));
+                }
+            }
+        }
     }
 
     @Test
@@ -250,6 +268,9 @@ class RealRegistryTest {
         assertThat(read(registry.protobuf(Order.class), framed(id, "02 00 0801")))
                 .as("the long form of the first index")
                 .isEqualTo(new Order(1, ""));
+        assertThatThrownBy(() -> read(lines, framed(id, "00 0801")))
+                .isInstanceOf(PermanentFailure.class)
+                .hasMessageContaining("holds its message Order");
     }
 
     @Test

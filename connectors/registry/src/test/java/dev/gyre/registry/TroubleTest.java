@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.junit.jupiter.api.AfterEach;
@@ -60,7 +61,9 @@ class TroubleTest {
                             .replaceFirst("\\{", "{\"id\": 1, ");
                 }
                 exchange.sendResponseHeaders(status, 0);
-                exchange.getResponseBody().write((status == 200 ? schema : "<html>").getBytes(StandardCharsets.UTF_8));
+                exchange.getResponseBody()
+                        .write((status == 200 ? schema : status == 404 ? "{\"error_code\": 40403}" : "<html>")
+                                .getBytes(StandardCharsets.UTF_8));
             }
         });
         server.start();
@@ -98,6 +101,21 @@ class TroubleTest {
         assertThat(format.deserializer().deserialize("orders", bytes))
                 .as("a known schema needs no registry")
                 .isEqualTo(ORDER);
+    }
+
+    @Test
+    void runningSerializerSurvivesAnOutageButNotTheLossOfItsSchema() {
+        var nowNanos = new AtomicLong();
+        var serializer = registry.avro(Order.class)
+                .serializer("-value", () -> nowNanos.addAndGet(RegistrySerializer.CHECK_INTERVAL.toNanos()));
+        assertThat(serializer.serialize("orders", ORDER)).isNotEmpty();
+        status = 503;
+        await().pollInSameThread()
+                .until(() -> serializer.serialize("orders", ORDER) != null && authorizations.size() > 3);
+        status = 404;
+        await().pollInSameThread()
+                .untilAsserted(() -> assertThatThrownBy(() -> serializer.serialize("orders", ORDER))
+                        .hasMessageContaining("has lost schema 1"));
     }
 
     @Test

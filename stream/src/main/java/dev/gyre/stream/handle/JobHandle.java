@@ -97,6 +97,10 @@ public interface JobHandle {
      * is read after the snapshot, transactional output up to it is committed, and open windows stay open. Sources and
      * sinks are closed.
      *
+     * <p>A sink that commits in the background stays open until it has finished, and the status has a notice if it is slow or fails. A
+     * {@code LocalJob} answers only then, and with {@link Answer.Failed} if a sink fails or takes a minute. Other handles
+     * answer once the snapshot is committed.
+     *
      * <p>The job stays suspended until {@link #resume} is called. A durable job stays suspended even if its processes
      * are restarted.
      *

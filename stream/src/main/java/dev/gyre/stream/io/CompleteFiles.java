@@ -16,11 +16,12 @@ import java.util.Optional;
  * into a folder. It reads any format, whereas {@link TextFiles} reads only text in folders, but follows files that grow.
  *
  * <pre>{@code
- * Source<String> lines = CompleteFiles.in(url).recursive().matching("*.log.gz").lines();
+ * Source<String> lines =
+ *         CompleteFiles.in(url).recursive().matching("*.log.gz").lines();
  * }</pre>
  *
  * <p>Each file is read exactly once. The files of one listing are read in the order of their names, and a new file is
- * found whatever its name. Empty files are skipped, and so are the names that {@link TextFiles#in} skips. Snapshots hold the
+ * found whatever its name. It skips the same names as {@link TextFiles#in}, with the same warnings. Snapshots hold the
  * name of each file that was read, until a week after it has been deleted.
  *
  * <p>A file that is replaced after it was read is not read again, and causes a warning. One that is deleted or replaced
@@ -32,6 +33,9 @@ import java.util.Optional;
  * @since 0.3.0
  */
 public final class CompleteFiles {
+    /** The end of the names of the empty objects with which Hadoop marks folders. */
+    private static final String FOLDER_MARKER = "_$folder$";
+
     private final SnapshotLocation location;
     private final FileNameFilter filter;
     private final Optional<Duration> following;
@@ -128,19 +132,21 @@ public final class CompleteFiles {
 
     /** Returns a source of the records that {@code format} makes of the lines. Its parsers run on background threads. */
     public <T> Source<T> as(FileFormat<T> format) {
-        return source((file, cursor) -> new TextDecoder<>(file, cursor, charset, format));
+        return source((file, cursor) -> new TextDecoder<>(file, cursor, charset, format), true);
     }
 
     /** Returns a source of the records that {@code format} reads. */
     public <T> Source<T> as(BinaryFormat<T> format) {
-        return source((file, cursor) -> new BinaryDecoder<>(file, cursor, format));
+        return source((file, cursor) -> new BinaryDecoder<>(file, cursor, format), false);
     }
 
-    private <T> Source<T> source(FileDecoder.Factory<T> format) {
+    private <T> Source<T> source(FileDecoder.Factory<T> format, boolean skipsEmpty) {
         return new StoreSource<>(new StoreInput<>(
                 FolderStore.at(location),
                 filter.isRecursive(),
-                name -> filter.lists(FolderStore.pathOf(name)),
+                name -> filter.lists(FolderStore.pathOf(name)) && !name.endsWith(FOLDER_MARKER),
+                name -> filter.reasonToSkip(FolderStore.pathOf(name)),
+                skipsEmpty,
                 following,
                 partitions,
                 format));

@@ -120,10 +120,24 @@ final class FileNameFilter {
                         || included.stream().anyMatch(glob -> glob.asksForSkipped() && glob.matches(file)));
     }
 
+    /** Returns why a file that the patterns select is not input, unless nobody would expect it to be. */
+    Optional<String> reasonToSkip(Path file) {
+        if (!selects(file) || lists(file)) {
+            return Optional.empty();
+        }
+        for (var name : file) {
+            if (HIDDEN.matcher(name.toString()).matches()) {
+                return Optional.empty();
+            }
+        }
+        return reasonToSkip(TextFiles.name(file)).or(() -> Optional.of("its folder has the name of a temporary one"));
+    }
+
     /** Returns whether a subfolder may contain input. */
     boolean enters(Path folder) {
         for (var name : folder) {
-            if (isSkippedByDefault(name.toString())) {
+            // A folder such as host=a.tmp holds a part of a table, whatever its value is.
+            if (isSkippedByDefault(name.toString()) && !name.toString().matches("\\w[^=]*=.*")) {
                 return false;
             }
         }

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -34,6 +35,10 @@ public final class JobLifecycle {
 
     /** By worker, the latest notices of its operators. */
     private final ConcurrentSkipListMap<Integer, List<OperatorNotice>> notices = new ConcurrentSkipListMap<>();
+
+    /** By worker, the closing of the sinks that it has opened last, with the failure of their last commit. */
+    private final ConcurrentSkipListMap<Integer, CompletableFuture<Optional<RuntimeException>>> sinks =
+            new ConcurrentSkipListMap<>();
 
     private final MetricsBoard metricsBoard = new MetricsBoard();
     private final Gate gate;
@@ -157,10 +162,22 @@ public final class JobLifecycle {
         return snapshotFailure.or(() -> Optional.ofNullable(workerFailure));
     }
 
+    /** Returns a future that completes when the sinks that are open now have been closed, with the first failure of a last commit. */
+    public CompletableFuture<Optional<RuntimeException>> whenSinksClosed() {
+        var all = CompletableFuture.completedFuture(Optional.<RuntimeException>empty());
+        for (var closing : sinks.values()) {
+            all = all.thenCombine(closing, (first, next) -> first.or(() -> next));
+        }
+        return all;
+    }
+
     /** Releases all waiting threads, because the job is being closed. */
     public void close() {
         stopped.abandon();
         completed.abandon();
+        sinks.values()
+                .forEach(
+                        closing -> closing.complete(Optional.of(new IllegalStateException("the job has been closed"))));
     }
 
     /** Fails the job because a worker's thread has ended abruptly. Nothing in this process would start it again. */
@@ -206,6 +223,16 @@ public final class JobLifecycle {
                 releaseStart();
             }
             return refused.isEmpty();
+        }
+
+        @Override
+        public void sinksOpened(int worker) {
+            sinks.put(worker, new CompletableFuture<>());
+        }
+
+        @Override
+        public void sinksClosed(int worker, Optional<RuntimeException> failure) {
+            Optional.ofNullable(sinks.get(worker)).ifPresent(closing -> closing.complete(failure));
         }
 
         @Override
@@ -264,6 +291,7 @@ public final class JobLifecycle {
 
         @Override
         public void resumed() {
+            sinks.values().removeIf(CompletableFuture::isDone);
             stopped.reset();
             completed.reset();
         }

@@ -330,7 +330,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 retryRequests();
             }
             case Event.Signal(Signal.Decided(var decided)) -> handleRaftEvent(decided);
-            case Event.EndOfInput() -> supervisor.closeWorker();
+            case Event.EndOfInput() -> supervisor.close();
         }
     }
 

@@ -86,6 +86,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private final WorkerStorage storage;
 
     private @Nullable Worker worker;
+    private @Nullable DrainingSinks draining;
     /** Whether the worker has restored its state, and has not been reported as ready yet. */
     private boolean owesReady;
 
@@ -233,6 +234,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     /** Runs one step of the worker, and schedules the next. */
     void stepWorker() {
         steps.began();
+        pollDrainingSinks();
         var current = worker;
         if (current == null || current.restored().awaitsStore()) {
             return;
@@ -328,6 +330,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     private void updateNotices() {
         if (worker != null) {
             notices.update(worker.notices());
+        } else if (draining != null) {
+            notices.update(draining.notices(node.nowNanos()));
         }
     }
 
@@ -394,6 +398,20 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
 
     /** Closes the worker, if there is one, and discards its state. */
     void closeWorker() {
+        closeWorker(current -> {
+            current.close();
+            boolean missedLastCommit = reports.hasFailed() && state.phase() == JobPhase.SUSPENDED;
+            settings.watcher()
+                    .sinksClosed(
+                            id(),
+                            missedLastCommit
+                                    ? Optional.of(
+                                            new IllegalStateException("worker " + id() + " has failed; see the log"))
+                                    : Optional.empty());
+        });
+    }
+
+    private void closeWorker(Consumer<Worker> close) {
         restoringSinceNanos = OptionalLong.empty();
         updateNotices();
         var current = worker;
@@ -401,7 +419,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         try {
             if (current != null) {
                 monitor.end(state.phase() == JobPhase.COMPLETE);
-                current.close();
+                close.accept(current);
             }
         } finally {
             storage.close();
@@ -494,11 +512,45 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         }
     }
 
+    private void pollDrainingSinks() {
+        if (draining == null) {
+            return;
+        }
+        if (draining.poll()) {
+            draining.failure().ifPresent(settings.watcher()::failed);
+            closeDrainingSinks();
+        } else {
+            steps.scheduleAt(node.nowNanos() + DrainingSinks.POLL_NANOS);
+        }
+    }
+
+    private void closeDrainingSinks() {
+        var sinks = draining;
+        if (sinks != null) {
+            draining = null;
+            sinks.close();
+            notices.update(sinks.notices(node.nowNanos()));
+            settings.watcher().sinksClosed(id(), sinks.failure());
+        }
+    }
+
+    /** Closes the worker, and the sinks that a suspension has left committing. */
+    void close() {
+        closeWorker();
+        closeDrainingSinks();
+    }
+
     private void stop(boolean isComplete) {
         if (isComplete) {
             measure(); // for the warnings of the last partitions
+            closeWorker();
+        } else {
+            closeWorker(current -> {
+                var lastNotices = current.notices();
+                draining = new DrainingSinks(current.closeExceptSinks(), lastNotices, node.nowNanos());
+            });
+            pollDrainingSinks();
         }
-        closeWorker();
         if (hasBegun()) {
             settings.watcher().stopped(isComplete);
         }
@@ -534,7 +586,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     }
 
     private void start(Decision.GenerationStarted started) {
-        closeWorker();
+        close();
         enterGeneration(started.generation());
         earlyFrames.dropBefore(generation);
         beginTransport(generation);
@@ -711,6 +763,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 storage.files());
         var host = new WorkerHost(node::wallClockNanos, () -> node.crossThreadTrigger(this::scheduleStep));
         worker = new Worker(storage.plan(), setup, output, host);
+        settings.watcher().sinksOpened(id());
         monitor.begin(worker.stages());
         return worker;
     }

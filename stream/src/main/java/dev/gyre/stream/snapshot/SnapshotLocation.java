@@ -79,7 +79,7 @@ public final class SnapshotLocation {
             return of(Path.of(uri(url, "a folder's URL must be encoded as in file:/mnt/my%20snapshots")));
         }
         if (!url.startsWith(S3)) {
-            throw invalid("it must begin with s3:// or file:/");
+            throw invalid("it must begin with s3:// or file:/; in a program, a folder can also be given as a Path");
         }
         if (url.contains("@")) {
             throw invalid("it must not contain credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY instead");

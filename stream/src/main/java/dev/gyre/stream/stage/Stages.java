@@ -201,8 +201,13 @@ public final class Stages {
 
     /** Closes the source partitions and the sink writers. */
     public void close() {
-        sources.forEach(source -> source.partitions().close());
+        closeSources();
         sinks().forEach(sink -> sink.writer().close());
+    }
+
+    /** Closes only the partitions of the sources. */
+    public void closeSources() {
+        sources.forEach(source -> source.partitions().close());
     }
 
     @Override

@@ -44,7 +44,7 @@ public final class BucketStore implements FileStore {
         try {
             return request.get();
         } catch (RpcError e) {
-            throw e.code() == ErrorCode.TIMEOUT
+            throw e.code().equals(ErrorCode.TIMEOUT)
                     ? new TransientFailure(e.text(), e)
                     : new StorageException(StorageException.Kind.FAILED, e.text(), e);
         }

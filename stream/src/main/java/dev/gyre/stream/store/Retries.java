@@ -25,7 +25,10 @@ final class Retries {
                 task.run();
                 succeeded();
                 return;
-            } catch (TransientFailure e) {
+            } catch (RuntimeException e) {
+                if (!TransientFailure.isIn(e)) { // a format may have wrapped it
+                    throw e;
+                }
                 log.debug("A request has failed, and will be repeated", e);
                 outage = Optional.of(String.valueOf(e.getMessage()));
                 if (!pause.test(PAUSE)) {

@@ -131,6 +131,7 @@ record StagedPublisher(String sink, StagedOutput output) {
     }
 
     /** Returns a stream that fetches one chunk at a time. */
+    @SuppressWarnings("JdkObsolete") // SequenceInputStream takes nothing else
     private static InputStream join(List<Supplier<byte[]>> chunks) {
         var remaining = chunks.iterator();
         return new SequenceInputStream(new Enumeration<InputStream>() {

@@ -99,7 +99,7 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
         var resumed = List.copyOf(files);
         listed.values().stream()
                 .filter(file -> input.isIn(partition, file.name()) && !progress.isDone(file.name()))
-                .filter(file -> file.size() > 0
+                .filter(file -> (file.size() > 0 || !input.skipsEmpty())
                         && !resumed.contains(file)
                         && input.selects().test(file.name()))
                 .forEach(files::add);
@@ -141,19 +141,37 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
         if (!steps.isEmpty()) {
             send(new ReadBatch<>(), steps);
         }
-        var place = input.store().place();
+        warnings = findWarnings(listed, replaced);
+    }
+
+    private List<String> findWarnings(Map<String, FileStore.Entry> listed, List<String> replaced) {
+        var found = new ArrayList<String>();
         if (!replaced.isEmpty()) {
-            warnings = List.of("does not read " + place + "/" + replaced.getFirst()
-                    + (replaced.size() == 1 ? "" : " and " + (replaced.size() - 1) + " other files")
+            found.add("does not read " + describe(replaced)
                     + " again, although the content may have changed. Give new data a new name");
-        } else if (partition == 0
-                && progress.done().isEmpty()
-                && listed.keySet().stream().noneMatch(input.selects())) {
-            warnings = List.of("finds no files in " + place
-                    + ". Check the location and the patterns, and use recursive() for sub-folders");
-        } else {
-            warnings = List.of();
         }
+        if (partition > 0) {
+            return found;
+        } // the others concern all partitions
+        var skipped = listed.values().stream()
+                .filter(file -> file.size() > 0)
+                .map(FileStore.Entry::name)
+                .filter(name -> input.reasonToSkip().apply(name).isPresent())
+                .toList();
+        if (!skipped.isEmpty()) {
+            found.add("skips " + describe(skipped) + ": "
+                    + input.reasonToSkip().apply(skipped.getFirst()).orElseThrow()
+                    + ". Rename it, or leave it out with excluding(…)");
+        } else if (progress.done().isEmpty() && listed.keySet().stream().noneMatch(input.selects())) {
+            found.add("finds no files in " + input.store().place()
+                    + ". Check the location and the patterns, and use recursive() for sub-folders");
+        }
+        return found;
+    }
+
+    private String describe(List<String> names) {
+        return input.store().place() + "/" + names.getFirst()
+                + (names.size() == 1 ? "" : " and " + (names.size() - 1) + " other files");
     }
 
     /** Returns the file that has been read in part, unless the program leaves it out. */
@@ -198,7 +216,11 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
             }
         } catch (IOException e) {
             content.check();
-            batch.reject(RawRecord.of((progress.begun().isPresent() ? "the rest of " : "") + content.name(), ""), e);
+            batch.reject(
+                    RawRecord.of(
+                            (progress.begun().isPresent() ? "the rest of " : "") + content.name(),
+                            "a file of " + file.size() + " bytes"),
+                    e);
         } catch (RuntimeException e) {
             content.check();
             throw e;

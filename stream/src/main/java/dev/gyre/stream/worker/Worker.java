@@ -12,6 +12,7 @@ import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.stage.BufferDebloater;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.OperatorNotice;
+import dev.gyre.stream.stage.SinkOperator;
 import dev.gyre.stream.stage.SourceStage;
 import dev.gyre.stream.stage.StageListener;
 import dev.gyre.stream.stage.Stages;
@@ -377,6 +378,12 @@ public final class Worker {
     /** Closes the source partitions and the sink writers. */
     public void close() {
         stages.close();
+    }
+
+    /** Closes this worker, apart from its sinks, which the caller must close. */
+    public List<SinkOperator> closeExceptSinks() {
+        stages.closeSources();
+        return stages.sinks().toList();
     }
 
     @Override

@@ -187,6 +187,16 @@ class CompleteFilesTest {
     }
 
     @Test
+    void folderOfAValueIsReadAndATemporaryOneCausesAWarning() {
+        put("host=a.tmp/1", "read");
+        put("upload.tmp/2", "skipped");
+        try (var kit = SourceKit.of(files.recursive().lines()).batch(10)) {
+            assertThat(kit.run()).containsExactly("read");
+            assertThat(kit.warnings()).singleElement().asString().contains("skips s3://bucket/in/upload.tmp/2");
+        }
+    }
+
+    @Test
     void emptyLocationCausesAWarning() {
         put("sub/a", "1");
         try (var kit = SourceKit.of(files.lines())) {

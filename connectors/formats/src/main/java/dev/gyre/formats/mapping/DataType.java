@@ -2,6 +2,7 @@ package dev.gyre.formats.mapping;
 
 import dev.gyre.core.types.Presence;
 import dev.gyre.core.types.RecordShape;
+import dev.gyre.formats.names.FieldNames;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -39,10 +40,18 @@ public sealed interface DataType {
     /** A record. */
     record Struct(RecordShape shape, List<Field> fields) implements DataType {}
 
-    /** A component of a record. */
-    record Field(FieldNames names, Slot slot) {
+    /**
+     * A component of a record.
+     *
+     * @param names the name that is written, followed by the aliases that are also read
+     */
+    record Field(List<String> names, Slot slot) {
+        boolean matches(String other) {
+            return new FieldNames(names).matches(other);
+        }
+
         public String name() {
-            return names.all().getFirst();
+            return names.getFirst();
         }
     }
 

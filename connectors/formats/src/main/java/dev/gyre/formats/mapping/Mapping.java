@@ -1,5 +1,6 @@
 package dev.gyre.formats.mapping;
 
+import dev.gyre.formats.names.FieldNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,9 +38,8 @@ public final class Mapping {
 
     /** Returns the field that a component stands for. One with exactly the component's name takes precedence. */
     public static Optional<Layout.Field> fieldOf(DataType.Field component, List<Layout.Field> fields) {
-        var matching = fields.stream()
-                .filter(field -> component.names().matches(field.name()))
-                .toList();
+        var matching =
+                fields.stream().filter(field -> component.matches(field.name())).toList();
         var exact = matching.stream()
                 .filter(field -> field.name().equals(component.name()))
                 .findFirst();

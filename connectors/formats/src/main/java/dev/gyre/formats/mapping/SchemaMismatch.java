@@ -13,8 +13,8 @@ public final class SchemaMismatch extends RuntimeException {
     }
 
     static SchemaMismatch of(String where, DataType type, Layout layout) {
-        return new SchemaMismatch(
-                where + " is " + describe(type) + " in the program, but " + describe(layout) + " in the schema");
+        return new SchemaMismatch(where + " is " + describe(type) + " in the program, but " + describe(layout)
+                + " in the schema. Change the type of the component");
     }
 
     private static String describe(DataType type) {

@@ -3,6 +3,7 @@ package dev.gyre.formats.mapping;
 import dev.gyre.core.types.Presence;
 import dev.gyre.core.types.RecordShape;
 import dev.gyre.formats.Decimal;
+import dev.gyre.formats.names.FieldNames;
 import java.lang.reflect.AccessibleObject;
 import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
@@ -68,13 +69,13 @@ final class TypeAnalysis {
         for (var component : shape.components()) {
             var where = type.getSimpleName() + "." + component.getName();
             var names = FieldNames.of(component);
-            if (fields.stream().anyMatch(field -> field.names().all().stream().anyMatch(names::matches))) {
+            if (fields.stream().anyMatch(field -> field.names().stream().anyMatch(names::matches))) {
                 throw new IllegalArgumentException(
                         where
                                 + " has the name of another component, because letter case and separators are ignored; rename one");
             }
             fields.add(new DataType.Field(
-                    names,
+                    names.all(),
                     slot(
                             component.getAnnotatedType(),
                             Presence.of(component),

@@ -1,4 +1,4 @@
-package dev.gyre.formats.mapping;
+package dev.gyre.formats.names;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -36,7 +36,8 @@ public record FieldNames(List<String> all) {
         return all.stream().anyMatch(name -> key(name).equals(key));
     }
 
-    static String key(String name) {
+    /** Returns the form of a name in which it is compared. */
+    public static String key(String name) {
         var normalized = Normalizer.normalize(name, Normalizer.Form.NFKC);
         return WORD_SEPARATORS.matcher(normalized).replaceAll("").toUpperCase(Locale.ROOT);
     }
