@@ -11,7 +11,7 @@ import dev.gyre.core.Service;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.Node;
 import dev.gyre.net.testing.LineClient;
-import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Soak;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -152,7 +152,7 @@ class NodeProcessTest {
     }
 
     @Test
-    @Slow
+    @Soak
     void tenThousandIdleClientsAndAHundredBusyOnesAreServedInASmallHeap(@TempDir Path folder) throws Exception {
         var system = ManagementFactory.getOperatingSystemMXBean();
         assumeTrue(

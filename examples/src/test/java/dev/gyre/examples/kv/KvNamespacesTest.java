@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
-import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Soak;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three servers and their clients in network namespaces of their own, which have no route to anything else. Needs root. */
 @Timeout(180)
 @Needs(Program.IP)
-@Slow
+@Soak
 class KvNamespacesTest {
     private static final List<String> NODES = List.of("n0", "n1", "n2");
     private static final String PREFIX = "gyre" + ProcessHandle.current().pid() + "-";
@@ -65,15 +65,16 @@ class KvNamespacesTest {
     void clusterGoesOnWhenAllNodesChangeTheirAddresses() throws Exception {
         assignAddressesFrom(10);
         startServers();
-        client("put", "key", "first");
+        put("key", "first");
 
         killServers();
         assignAddressesFrom(20);
         startServers();
-        client("cas", "key", "first", "second");
+        assertThat(get("key")).isEqualTo("first");
+        put("key", "second");
 
         assignAddressesFrom(30); // while they run: every connection is half open now, and every known address stale
-        assertThat(client("get", "key")).isEqualTo("second");
+        assertThat(get("key")).isEqualTo("second");
     }
 
     private void assignAddressesFrom(int first) throws Exception {
@@ -103,12 +104,17 @@ class KvNamespacesTest {
         servers.clear();
     }
 
-    /** Waits until the cluster takes writes, and then runs a command once. */
-    private String client(String... words) throws Exception {
+    /** Writes until that is confirmed. While the nodes are finding each other, the outcome of any write may be unknown. */
+    private void put(String key, String value) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(50))
-                .until(() -> clientCommand("put", "ready", "yes").start().waitFor() == 0);
-        return output(clientCommand(words));
+                .until(() -> clientCommand("put", key, value).start().waitFor() == 0);
+    }
+
+    /** Waits until the cluster takes writes, and then reads once. */
+    private String get(String key) throws Exception {
+        put("ready", "yes");
+        return output(clientCommand("get", key));
     }
 
     private ProcessBuilder clientCommand(String... words) {

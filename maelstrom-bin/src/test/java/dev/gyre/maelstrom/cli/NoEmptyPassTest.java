@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.maelstrom.fixture.UselessNode;
 import dev.gyre.maelstrom.workload.Workloads;
-import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.parallel.Execution;
@@ -51,7 +51,7 @@ class NoEmptyPassTest extends CommandLineTest {
         "lin-kv, forgets, No cas operation succeeded",
         "broadcast, forgets, is lost"
     })
-    @Slow
+    @Soak
     void testCallsAUselessProcessInvalid(String workload, String behaviour, String sentence) {
         var java = Path.of(System.getProperty("java.home"), "bin", "java");
         int code = command(

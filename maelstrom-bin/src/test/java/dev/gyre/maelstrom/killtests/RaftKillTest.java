@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.examples.raftkv.RaftKvNode;
 import dev.gyre.maelstrom.process.ProcessSpec;
-import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,7 +40,7 @@ class RaftKillTest {
     }
 
     @Test
-    @Slow
+    @Soak
     void nothingIsLostWhenNodesAreKilledUnderLoad() throws InterruptedException {
         var settings = new KillRun.Settings(4, 3, 1, 0, 3, 0, 2);
 
