@@ -87,6 +87,10 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
 
     private @Nullable Worker worker;
     private @Nullable DrainingSinks draining;
+
+    /** What the current worker has thrown. */
+    private Optional<RuntimeException> thrown = Optional.empty();
+
     /** Whether the worker has restored its state, and has not been reported as ready yet. */
     private boolean owesReady;
 
@@ -290,6 +294,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     @Override
     public void failed(long ofGeneration, RuntimeException failure) {
         if (ofGeneration == generation && !reports.hasFailed()) {
+            thrown = Optional.of(failure);
             failures.thrown(
                     worker == null
                             ? failure
@@ -400,14 +405,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
     void closeWorker() {
         closeWorker(current -> {
             current.close();
-            boolean missedLastCommit = reports.hasFailed() && state.phase() == JobPhase.SUSPENDED;
-            settings.watcher()
-                    .sinksClosed(
-                            id(),
-                            missedLastCommit
-                                    ? Optional.of(
-                                            new IllegalStateException("worker " + id() + " has failed; see the log"))
-                                    : Optional.empty());
+            // A sink may fail between the commit of a suspension's snapshot and the decision that stops the worker.
+            settings.watcher().sinksClosed(id(), thrown.filter(failure -> state.phase() == JobPhase.SUSPENDED));
         });
     }
 
@@ -763,6 +762,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
                 storage.files());
         var host = new WorkerHost(node::wallClockNanos, () -> node.crossThreadTrigger(this::scheduleStep));
         worker = new Worker(storage.plan(), setup, output, host);
+        thrown = Optional.empty();
         settings.watcher().sinksOpened(id());
         monitor.begin(worker.stages());
         return worker;
