@@ -128,10 +128,11 @@ final class RegistryClient {
     }
 
     /**
-     * Adds a schema to a subject unless it has it, and returns the id. Apicurio Registry answers with a conflict, as for an incompatible
-     * schema, if another worker creates the same subject at that moment. So a conflict counts only if it occurs again.
+     * Adds a schema to a subject unless it has it, and returns the id. If several clients create a subject at once, Apicurio
+     * Registry answers all but one with an internal error, or with a conflict as for an incompatible schema. So the workers
+     * of one process take turns, and a conflict counts only if it occurs again.
      */
-    int register(String subject, String language, String text) {
+    synchronized int register(String subject, String language, String text) {
         var body = Optional.of(JSON.createObjectNode()
                 .put("schema", text)
                 .put("schemaType", language)
