@@ -46,7 +46,7 @@ final class RescaleRun {
      */
     private static final Plan PLAN = plan();
 
-    private static final ThreadLocal<RescaleRun> RUN = ThreadLocal.withInitial(() -> new RescaleRun(0));
+    private static final ThreadLocal<RescaleRun> RUN = new ThreadLocal<>();
 
     private static final Types TYPES = Types.builtIn().with(Item.class, Seen.class);
 
@@ -55,7 +55,8 @@ final class RescaleRun {
             ThreadLocal.withInitial(() -> Cluster.asBytes(new JobFrameCodec(PLAN, TYPES)));
 
     private final Random random;
-    private final UnaryOperator<Frame> wire;
+        private final boolean encodesFrames;
+
     private final List<String> partitions;
     private final long records;
     private final int keys;
@@ -73,7 +74,7 @@ final class RescaleRun {
 
     private RescaleRun(long seed) {
         random = new Random(seed);
-        wire = seed % 4 == 0 ? AS_BYTES.get() : frame -> frame;
+        encodesFrames = seed % 4 == 0;
         partitions =
                 IntStream.range(0, 1 + random.nextInt(6)).mapToObj(i -> "p" + i).toList();
         records = random.nextInt(60) == 0 ? 60_000 : random.nextInt(1000);
@@ -122,6 +123,8 @@ final class RescaleRun {
     }
 
     private void run() {
+                // The codec instantiates the operators, which read RUN, so it cannot be created in the constructor.
+        UnaryOperator<Frame> wire = encodesFrames ? AS_BYTES.get() : frame -> frame;
         cluster = new Cluster(PLAN, TYPES, workers(), Map.of("items", partitions), random, wire);
         int rescales = random.nextInt(6);
         int pace = 1 + random.nextInt(200);
