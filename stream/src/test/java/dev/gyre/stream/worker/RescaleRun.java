@@ -55,7 +55,7 @@ final class RescaleRun {
             ThreadLocal.withInitial(() -> Cluster.asBytes(new JobFrameCodec(PLAN, TYPES)));
 
     private final Random random;
-        private final boolean encodesFrames;
+    private final boolean encodesFrames;
 
     private final List<String> partitions;
     private final long records;
@@ -123,7 +123,7 @@ final class RescaleRun {
     }
 
     private void run() {
-                // The codec instantiates the operators, which read RUN, so it cannot be created in the constructor.
+        // The codec instantiates the operators, which read RUN, so it cannot be created in the constructor.
         UnaryOperator<Frame> wire = encodesFrames ? AS_BYTES.get() : frame -> frame;
         cluster = new Cluster(PLAN, TYPES, workers(), Map.of("items", partitions), random, wire);
         int rescales = random.nextInt(6);
