@@ -102,7 +102,7 @@ public final class Seeds {
     }
 
     /**
-     * Runs a test for each seed, and stops at the first that fails.
+     * Runs a test for each seed, and stops at the first that fails. A long sweep prints its progress once a minute.
      *
      * @throws AssertionError if a seed fails; the message has the command that replays it
      */
@@ -129,6 +129,8 @@ public final class Seeds {
         var seeds = stream().toArray();
         var next = new AtomicInteger();
         var failures = new ConcurrentSkipListMap<Integer, Throwable>();
+        var progress =
+                new SweepProgress(ReplayCommand.runningTest(), seeds.length, System::nanoTime, System.out::println);
         // Seeds are handed out in order, so all that precede a failed one have been started, and run to their end.
         IntStream.range(0, threads).parallel().forEach(thread -> {
             while (failures.isEmpty()) {
@@ -138,7 +140,9 @@ public final class Seeds {
                 }
                 try {
                     run.with(seeds[index]);
-                } catch (Exception | AssertionError failure) {
+                    progress.seedPassed();
+
+                } catch (Exception | Error failure) {
                     failures.put(index, failure);
                 }
             }

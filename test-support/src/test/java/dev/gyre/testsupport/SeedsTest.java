@@ -59,4 +59,13 @@ class SeedsTest {
                         + " -Dtest='SeedsTest#earliestFailureIsReportedWithItsCommand' -Dgyre.seed=40")
                 .hasRootCauseMessage("broken at 40");
     }
+
+    @Test
+    void errorIsReportedWithItsSeed() {
+        assertThatThrownBy(() -> Seeds.select(1, "8").forEach(seed -> {
+                    throw new StackOverflowError();
+                }))
+                .hasMessageStartingWith("seed 8 failed")
+                .hasCauseInstanceOf(StackOverflowError.class);
+    }
 }
