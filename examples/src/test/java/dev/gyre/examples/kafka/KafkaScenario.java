@@ -106,7 +106,7 @@ public final class KafkaScenario<M> {
 
     /** Clients that send, poll and commit while faults go on; when all is mended, each polls everything from the beginning. */
     public void logsHold() {
-        var clients = start(6);
+        var clients = start(12);
         run.whenSettled(() -> clients.forEach(client -> pollToTheEnd(new Consumer(client))));
         run.check(() -> {
             var result = new KafkaChecker().check(processes.history());

@@ -96,7 +96,7 @@ class TimerChangesTest {
 
     @Test
     void changesAreSmallAndRestoreTheState() {
-        Seeds.of(30, 1000).forEachRandom(TimerChangesTest::run);
+        Seeds.of(30, 1000).pinned(161).forEachRandom(TimerChangesTest::run);
     }
 
     @Test
@@ -132,8 +132,13 @@ class TimerChangesTest {
             original.watermark(time); // a few keys expire
             for (int i = random.nextInt(10); i > 0; i--) {
                 long key = random.nextInt(KEYS / 4);
-                original.record(key, KeyHash.of(key), random.nextInt(3) > 0, time + 1);
-                lastChange[KeyHash.of(key) >>> Assignment.shiftOf(GROUPS)] = time;
+                                boolean keeps = random.nextInt(3) > 0;
+                long entries = original.stateEntries();
+                original.record(key, KeyHash.of(key), keeps, time + 1);
+                if (keeps || original.stateEntries() < entries) { // to forget an unknown key is no change
+                    lastChange[KeyHash.of(key) >>> Assignment.shiftOf(GROUPS)] = time;
+                }
+
             }
             assertThat(sections.save(original)).isLessThan(whole / 10);
         }
