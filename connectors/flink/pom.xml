@@ -14,7 +14,7 @@
   <description>Jobs as dataflows of Apache Flink.</description>
 
   <properties>
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.jit>${test.jit.short}</test.jit>
   </properties>
 
   <dependencies>

@@ -14,7 +14,7 @@
   <description>CSV and JSON lines for the file sources and sinks of jobs.</description>
 
   <properties>
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.jit>${test.jit.short}</test.jit>
   </properties>
 
   <dependencies>

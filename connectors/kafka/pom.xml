@@ -14,7 +14,7 @@
   <description>Sources and sinks of jobs on Apache Kafka.</description>
 
   <properties>
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.jit>${test.jit.short}</test.jit>
   </properties>
 
   <dependencies>

@@ -19,7 +19,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <!-- A program without API. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.jit>${test.jit.short}</test.jit>
   </properties>
 
   <dependencyManagement>

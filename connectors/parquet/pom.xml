@@ -14,7 +14,7 @@
   <description>Records as Parquet files, for the file sources and sinks of jobs.</description>
 
   <properties>
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.jit>${test.jit.short}</test.jit>
   </properties>
 
   <dependencies>

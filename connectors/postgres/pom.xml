@@ -14,7 +14,7 @@
   <description>Change capture from PostgreSQL.</description>
 
   <properties>
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.jit>${test.jit.short}</test.jit>
   </properties>
 
   <dependencies>

@@ -14,7 +14,7 @@
   <description>Records as Avro and Protobuf in Kafka, with their schemas in a registry.</description>
 
   <properties>
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.jit>${test.jit.short}</test.jit>
   </properties>
 
   <dependencies>

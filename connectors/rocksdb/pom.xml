@@ -15,7 +15,7 @@
 
   <properties>
     <rocksdb.version>11.8.1</rocksdb.version>
-    <test.jit>-XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED</test.jit>
+    <test.jit>${test.jit.short} --enable-native-access=ALL-UNNAMED</test.jit>
   </properties>
 
   <dependencies>

@@ -15,7 +15,7 @@
 
   <properties>
     <awssdk.version>2.59.7</awssdk.version>
-    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+    <test.jit>${test.jit.short}</test.jit>
   </properties>
 
   <dependencies>
