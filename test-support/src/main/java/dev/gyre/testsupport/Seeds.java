@@ -142,7 +142,6 @@ public final class Seeds {
                     run.with(seeds[index]);
                     progress.seedPassed();
 
-
                 } catch (Exception | Error failure) {
                     failures.put(index, failure);
                 }

@@ -181,6 +181,7 @@ class BucketSinkTest {
     }
 
     @Test
+    @Timeout(3600)
     void outputIsExactThroughCrashesRescalesAndFailingRequests() {
         Seeds.of(3, 300).forEachRandom(BucketSinkTest::play);
     }

@@ -132,13 +132,12 @@ class TimerChangesTest {
             original.watermark(time); // a few keys expire
             for (int i = random.nextInt(10); i > 0; i--) {
                 long key = random.nextInt(KEYS / 4);
-                                boolean keeps = random.nextInt(3) > 0;
+                boolean keeps = random.nextInt(3) > 0;
                 long entries = original.stateEntries();
                 original.record(key, KeyHash.of(key), keeps, time + 1);
                 if (keeps || original.stateEntries() < entries) { // to forget an unknown key is no change
                     lastChange[KeyHash.of(key) >>> Assignment.shiftOf(GROUPS)] = time;
                 }
-
             }
             assertThat(sections.save(original)).isLessThan(whole / 10);
         }
