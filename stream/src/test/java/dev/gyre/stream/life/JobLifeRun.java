@@ -52,6 +52,9 @@ final class JobLifeRun {
     /** The generation in which the job last completed before it was resumed. */
     private long lastComplete;
 
+    /** The requests to resume a suspended job whose effect a status may not show yet. */
+    private int pendingResumes;
+
     private String doing = "";
     /** The job status that the nodes last reported. */
     private List<Answer.Standing> stands = List.of();
@@ -242,7 +245,11 @@ final class JobLifeRun {
     private void resume(Runnable then) {
         await(standing -> true, standing -> {
             if (standing.phase() == JobPhase.SUSPENDED) {
-                ask(Request.Resume::new, then);
+                pendingResumes++;
+                ask(Request.Resume::new, () -> {
+                    run.after(SOON, () -> pendingResumes--);
+                    then.run();
+                });
             } else {
                 then.run();
             }
@@ -274,12 +281,17 @@ final class JobLifeRun {
         ask(Request.Resume::new, then);
     }
 
-    /** Ends all partitions, and waits until the job is complete, through suspensions. */
+    /**
+     * Ends all partitions, and waits until the job is complete, through suspensions. It does not count as complete while
+     * a delayed request could still resume it, because it would then miss the input that the next step adds.
+     */
     private void readToEnd(Runnable then) {
         world.endInput();
         await(
                 standing -> standing.phase() == JobPhase.SUSPENDED
-                        || (standing.phase() == JobPhase.COMPLETE && standing.generation() > lastComplete),
+                        || (standing.phase() == JobPhase.COMPLETE
+                                && standing.generation() > lastComplete
+                                && pendingResumes == 0),
                 standing -> {
                     if (standing.phase() == JobPhase.SUSPENDED) {
                         ask(Request.Resume::new, () -> readToEnd(then));
