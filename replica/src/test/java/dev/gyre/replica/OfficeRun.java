@@ -152,13 +152,15 @@ final class OfficeRun {
         });
     }
 
+    /**
+     * Heals the faults when the loads are complete, and ends the run when they are complete again. A command whose client
+     * has given up may be applied in between, and the watch then needs time to deliver it.
+     */
     private static void finishWhenComplete(SimulationRun<?> run, List<OfficeLoad> loads) {
         if (loads.stream().allMatch(OfficeLoad::isComplete)) {
             run.finish();
-            run.after(Duration.ofMillis(100), run::finish);
-        } else {
-            run.after(Duration.ofMillis(100), () -> finishWhenComplete(run, loads));
         }
+        run.after(Duration.ofMillis(100), () -> finishWhenComplete(run, loads));
     }
 
     /** Notices when a command is answered from its session: a node then sends the same answer again. */
