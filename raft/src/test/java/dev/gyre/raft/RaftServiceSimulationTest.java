@@ -43,7 +43,9 @@ class RaftServiceSimulationTest {
 
     @Test
     void guaranteesHoldThroughPowerLossesAndFaultsAtTheLeader() {
-        Seeds.of(3, 2_000).forEachInParallel(seed -> new ServiceRun(seed, ServiceRun.Variant.EXTRA_FAULTS).run());
+        Seeds.of(3, 2_000)
+                .pinned(521)
+                .forEachInParallel(seed -> new ServiceRun(seed, ServiceRun.Variant.EXTRA_FAULTS).run());
     }
 
     @Test

@@ -69,7 +69,7 @@ final class ServiceRun {
                 .nodes(plan.nodes())
                 .latency(Latency.exponential(Duration.ofMillis(plan.latencyMillis())))
                 .faults(faults())
-                .extraFaults(variant == Variant.EXTRA_FAULTS ? EnumSet.allOf(ExtraFaultKind.class) : Set.of())
+                .extraFaults(extraFaults())
                 .chaos(CHAOS)
                 .settle(SETTLE)
                 .run(seed, this::play);
@@ -78,6 +78,13 @@ final class ServiceRun {
     private Set<FaultKind> faults() {
         var faults = plan.faults();
         return rots && !faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : faults;
+    }
+
+    /** A calm plan stays without faults, because its oracle requires every proposal to have a known outcome. */
+    private Set<ExtraFaultKind> extraFaults() {
+        return variant == Variant.EXTRA_FAULTS && plan.kind() != ServicePlan.Kind.CALM
+                ? EnumSet.allOf(ExtraFaultKind.class)
+                : Set.of();
     }
 
     static void runSeed(long seed) {
