@@ -39,7 +39,7 @@ class JobSimulationTest {
 
     @Test
     void outputIsExactThroughPowerLossesAndFaultsAtTheLeader() {
-        sweep(JobRun.Kind.LINKED.onRaft().withExtraFaults(), Seeds.of(1, 1_000));
+        sweep(JobRun.Kind.LINKED.onRaft().withExtraFaults(), Seeds.of(1, 1_000).pinned(279));
     }
 
     @Test
