@@ -85,11 +85,10 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- Simulations need the optimizing JIT compiler, but with its default inlining it takes more time than it saves.
-                  The connectors' tests are too short for it, except at their full size. -->
+         The connectors' tests are too short for it, except at their full size. -->
     <test.jit.long>-XX:FreqInlineSize=70 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 -XX:LoopOptsCount=5</test.jit.long>
     <test.jit.short>-XX:TieredStopAtLevel=1</test.jit.short>
     <test.jit>${test.jit.long}</test.jit>
-
     <!-- The JUnit tags that a build leaves out; see Slow and Soak in test-support. -->
     <excludedGroups>slow,soak</excludedGroups>
     <gyre.effort>1</gyre.effort>
@@ -534,10 +533,9 @@
       <id>soak</id>
       <properties>
         <excludedGroups/>
-                <gyre.effort>full</gyre.effort>
+        <gyre.effort>full</gyre.effort>
         <gyre.maySkip>false</gyre.maySkip>
         <test.jit.short>${test.jit.long}</test.jit.short>
-
       </properties>
     </profile>
     <profile>

@@ -141,7 +141,6 @@ public final class Seeds {
                 try {
                     run.with(seeds[index]);
                     progress.seedPassed();
-
                 } catch (Exception | Error failure) {
                     failures.put(index, failure);
                 }
