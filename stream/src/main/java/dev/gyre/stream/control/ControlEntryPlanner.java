@@ -406,8 +406,7 @@ final class ControlEntryPlanner {
     /** Returns the snapshot that must follow a rescale or the end of the input, or the entry that completes the job. */
     private Optional<ControlEntry> requiredEntry() {
         if (state.areSourcesFinished() && heard.haveEnded()) {
-            // A worker that has joined since the last snapshot has no part in it, and never reports its output as
-            // shown.
+            // A worker that joined after the last snapshot has no part in it, and never reports its output as shown.
             if (!state.isSnapshotLast() || state.isRescaledSinceSnapshot()) {
                 firstFinal = 0;
                 return Optional.of(snapshot());

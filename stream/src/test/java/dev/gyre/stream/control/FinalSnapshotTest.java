@@ -3,14 +3,14 @@ package dev.gyre.stream.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the end of a job whose output may follow its first final snapshot, such as one with lookups. */
+/** Tests the snapshots that a job takes at the end of its input. */
 class FinalSnapshotTest extends Coordinating {
     @BeforeEach
     void finishTheSource() {
-        coordinator.repeatFinalSnapshot();
         run();
         report(1, new Report.PartitionsListed(1, "in", List.of(), true));
     }
@@ -31,7 +31,8 @@ class FinalSnapshotTest extends Coordinating {
     }
 
     @Test
-    void jobCompletesWithItsSecondFinalSnapshot() {
+    void jobWhoseOutputMayFollowItsFirstFinalSnapshotCompletesWithItsSecond() {
+        coordinator.repeatFinalSnapshot();
         endInput();
         commitWithOutput(1);
         assertThat(state.phase()).isEqualTo(JobPhase.RUNNING);
@@ -41,6 +42,7 @@ class FinalSnapshotTest extends Coordinating {
 
     @Test
     void generationThatIsRestoredFromAFinalSnapshotTakesTwoOfItsOwn() {
+        coordinator.repeatFinalSnapshot();
         endInput();
         commitWithOutput(1);
         report(1, new Report.Failed(1, "a failure during snapshot 2"));
@@ -54,6 +56,31 @@ class FinalSnapshotTest extends Coordinating {
 
         assertThat(state.phase()).isEqualTo(JobPhase.RUNNING);
         commitWithOutput(4);
+        assertThat(state.phase()).isEqualTo(JobPhase.COMPLETE);
+    }
+
+    @Test
+    void failedSnapshotAfterARescaleThatFollowsTheFinalSnapshotIsRetried() {
+        endInput();
+        taken(1, 1, 2);
+        alive(3);
+        ask(new Request.RescaleTo("grow", 3));
+        for (int worker : List.of(1, 2, 3)) {
+            report(worker, new Report.RescaleDone(1, 2));
+        }
+        report(3, new Report.SnapshotFailed(1, 2, "the disk is full"));
+        for (int worker : List.of(1, 2, 3)) {
+            report(worker, new Report.Ended(1, 2));
+        }
+        fromBoth(new Report.Shown(1, 1));
+
+        waitSeconds(3, 1, 2, 3);
+
+        assertThat(proposed.getLast()).isEqualTo(new ControlEntry.BeginSnapshot(3, 1, 2, Optional.empty()));
+        taken(3, 1, 2, 3);
+        for (int worker : List.of(1, 2, 3)) {
+            report(worker, new Report.Shown(1, 3));
+        }
         assertThat(state.phase()).isEqualTo(JobPhase.COMPLETE);
     }
 }
