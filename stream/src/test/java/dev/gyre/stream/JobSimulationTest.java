@@ -49,8 +49,11 @@ class JobSimulationTest {
 
     @Test
     void outputIsExactWithSnapshotsThroughRaft() {
-        var seeds = Seeds.of(1, 10_000);
-        sweep(JobRun.Kind.DIRECT.onRaft(), seeds);
-        sweep(JobRun.Kind.LINKED.onRaft(), seeds);
+        sweep(JobRun.Kind.DIRECT.onRaft(), Seeds.of(1, 10_000).pinned(2095));
+    }
+
+    @Test
+    void outputIsExactWithSnapshotsThroughRaftUnderAllFaults() {
+        sweep(JobRun.Kind.LINKED.onRaft(), Seeds.of(1, 10_000));
     }
 }

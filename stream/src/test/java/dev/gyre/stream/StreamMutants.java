@@ -326,19 +326,19 @@ final class StreamMutants {
                     new Mutant(
                             7,
                             "orphaned objects are never deleted",
-                            "checkpoint/SnapshotParts",
+                            "checkpoint/OrphanSweeper",
                             "&& !kept.contains(name)",
                             "&& name.isEmpty()"),
                     new Mutant(
                             1,
                             "the objects of a retained snapshot are deleted as orphans",
-                            "checkpoint/SnapshotParts",
+                            "checkpoint/OrphanSweeper",
                             "&& !kept.contains(name)",
                             ""),
                     new Mutant(
                             1,
                             "older objects that a part refers to are deleted as orphans",
-                            "checkpoint/SnapshotParts",
+                            "checkpoint/OrphanSweeper",
                             "kept.addAll(snapshot.objects())",
                             "snapshot.parts().forEach(part -> kept.add(part.object()))"),
                     new Mutant(

@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +32,7 @@ public final class SnapshotParts {
 
     private final SnapshotStore store;
     private final IntSupplier workerId;
+    private final OrphanSweeper orphans;
 
     /** By snapshot, this worker's uploads whose snapshot is neither committed nor aborted. */
     private final TreeMap<Long, Upload> uploads = new TreeMap<>();
@@ -61,6 +61,7 @@ public final class SnapshotParts {
     public SnapshotParts(SnapshotStore store, IntSupplier workerId) {
         this.store = store;
         this.workerId = workerId;
+        this.orphans = new OrphanSweeper(store);
     }
 
     public SnapshotStore store() {
@@ -126,8 +127,8 @@ public final class SnapshotParts {
         } else if (decision instanceof Decision.SnapshotCommitted(var committed)) {
             uploads.remove(committed.snapshot());
             List.copyOf(uploads.headMap(committed.snapshot()).keySet()).forEach(this::discard);
-            if (isLive) {
-                deleteOrphans(state, committed.snapshot());
+            if (isLive && isFirstWorker(state)) {
+                orphans.committed(state, committed.snapshot());
             }
         }
     }
@@ -163,28 +164,13 @@ public final class SnapshotParts {
                         .orElse(report)));
     }
 
-    /**
-     * Deletes orphans: objects of snapshots before {@code committed} that no retained snapshot needs. They can never be
-     * needed again, because an aborted snapshot is never resumed, and a new one refers only to what its predecessor
-     * needs. The first worker does this for all, and spares the objects of other clusters.
-     */
-    private void deleteOrphans(ControlState state, long committed) {
-        if (!store.isOfOneJob() || state.workers().isEmpty() || state.workers().getFirst() != workerId.getAsInt()) {
-            return;
-        }
-        var kept = new TreeSet<String>();
-        state.committed().forEach(snapshot -> kept.addAll(snapshot.objects()));
-        store.list().whenDone(outcome -> {
-            if (outcome instanceof Outcome.Ok<List<String>>(var names)) {
-                for (var name : names) {
-                    var snapshot = state.cluster().flatMap(cluster -> cluster.snapshotOf(name));
-                    if (snapshot.isPresent() && snapshot.get() < committed && !kept.contains(name)) {
-                        log.info("deleting {}, which no snapshot refers to", name);
-                        store.delete(name).whenDone(deleted -> log.debug("deletion of {}: {}", name, deleted));
-                    }
-                }
-            }
-        });
+    /** Deletes what a complete job has left behind. Every node calls it periodically. */
+    public void tick(ControlState state, long nowNanos) {
+        orphans.tick(state, nowNanos);
+    }
+
+    private boolean isFirstWorker(ControlState state) {
+        return !state.workers().isEmpty() && state.workers().getFirst() == workerId.getAsInt();
     }
 
     /** Deletes an object if this worker wrote it. */

@@ -316,6 +316,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 snapshotWatch.tick(node.nowNanos());
                 autoscaler.ifPresent(driver -> driver.tick(isLeader() && supervisor.hasBegun()));
                 savepoints.renewLease();
+                if (supervisor.hasBegun()) {
+                    parts.tick(state, node.nowNanos());
+                }
                 stopWaiters.update(node.nowNanos());
                 if (!settings.startsTogether()) {
                     drains.repeat(leaderWatch.hasQuorum());

@@ -1,0 +1,126 @@
+package dev.gyre.stream.checkpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.times;
+import static org.mockito.Mockito.verify;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.stream.control.ClusterIdentity;
+import dev.gyre.stream.control.ControlEntry;
+import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.SnapshotPart;
+import dev.gyre.stream.snapshot.MemorySnapshots;
+import dev.gyre.stream.snapshot.SnapshotStore;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests the sweep of a complete job, which has committed snapshot 2 and aborted snapshots 1 and 3. */
+class OrphanSweeperTest {
+    private static final String CLUSTER = "00000000000000a1";
+    private static final String OF_ANOTHER_CLUSTER = new ClusterIdentity("00000000000000b2", 0).objectName(1, 1, 1, 1);
+
+    private final SnapshotStore memory = new MemorySnapshots().store(Runnable::run);
+    private final SnapshotStore store = mock(SnapshotStore.class, delegatesTo(memory));
+    private final OrphanSweeper sweeper = new OrphanSweeper(store);
+    private final ControlState state = new ControlState(8);
+    private long nowSeconds;
+
+    private static String object(long snapshot) {
+        return new ClusterIdentity(CLUSTER, 0).objectName(snapshot, 1, 1, 1);
+    }
+
+    private static <T> Promise<T> unavailable() {
+        return Promise.of(new Outcome.Failed<>(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "there is no leader")));
+    }
+
+    @BeforeEach
+    void runTheJob() {
+        doReturn(true).when(store).isOfOneJob();
+        List.of(
+                        new ControlEntry.NameCluster(CLUSTER),
+                        new ControlEntry.RegisterWorker(1, 1),
+                        new ControlEntry.StartGeneration(1, List.of(1), Optional.empty()),
+                        new ControlEntry.PartitionsFound("in", List.of(), true),
+                        new ControlEntry.BeginSnapshot(1, 1, 1, Optional.empty()),
+                        new ControlEntry.AbortSnapshot(1, 1, "it took too long"),
+                        new ControlEntry.BeginSnapshot(2, 1, 1, Optional.empty()),
+                        new ControlEntry.CommitSnapshot(2, 1, List.of(new SnapshotPart(1, object(2), 1, 0))),
+                        new ControlEntry.BeginSnapshot(3, 1, 1, Optional.empty()),
+                        new ControlEntry.AbortSnapshot(3, 1, "it took too long"))
+                .forEach(state::apply);
+        for (var name : List.of(object(1), object(2), object(3), OF_ANOTHER_CLUSTER)) {
+            memory.put(name, List.of(ByteBuffer.allocate(1))).outcome().orThrow();
+        }
+    }
+
+    private void complete() {
+        state.apply(new ControlEntry.Complete(1, 2));
+        assertThat(state.phase()).isEqualTo(JobPhase.COMPLETE);
+    }
+
+    private void waitSeconds(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            sweeper.tick(state, Duration.ofSeconds(++nowSeconds).toNanos());
+        }
+    }
+
+    private List<String> objects() {
+        return memory.list().outcome().orThrow();
+    }
+
+    @Test
+    void completeJobDeletesItsOrphansOnce() {
+        waitSeconds(60);
+        assertThat(objects()).hasSize(4);
+
+        complete();
+        waitSeconds(60);
+
+        assertThat(objects()).containsExactlyInAnyOrder(object(2), OF_ANOTHER_CLUSTER);
+        verify(store, times(1)).list();
+    }
+
+    @Test
+    void sweepIsRepeatedAfterAFailedListingAndAfterAFailedDeletion() {
+        doReturn(unavailable()).doAnswer(delegatesTo(memory)).when(store).list();
+        doReturn(unavailable()).doAnswer(delegatesTo(memory)).when(store).delete(any());
+
+        complete();
+        waitSeconds(60);
+
+        assertThat(objects()).containsExactlyInAnyOrder(object(2), OF_ANOTHER_CLUSTER);
+        verify(store, times(3)).list();
+    }
+
+    @Test
+    void storeThatKeepsFailingIsAskedLessAndLessOften() {
+        doReturn(unavailable()).when(store).list();
+
+        complete();
+        waitSeconds(3600);
+
+        verify(store, times(10)).list();
+    }
+
+    @Test
+    void objectsOfAJobThatWasResumedElsewhereAreSpared() {
+        complete();
+        memory.put(object(4), List.of(ByteBuffer.allocate(1))).outcome().orThrow();
+
+        waitSeconds(60);
+
+        assertThat(objects()).containsExactlyInAnyOrder(object(2), object(4), OF_ANOTHER_CLUSTER);
+    }
+}
