@@ -118,6 +118,9 @@ final class KillSweep {
             }
         }
         kills += victims.size();
+        System.out.printf(
+                "%s, with the leader %s: trying %d kills%n",
+                plan.operation(), plan.isLeaderAtWork() ? "as a worker" : "idle", victims.size());
         victims.parallelStream().forEach(victim -> kill(victim.plan, victim.role));
     }
 
