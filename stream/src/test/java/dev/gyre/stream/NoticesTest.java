@@ -12,10 +12,8 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.CapturedLog;
 import dev.gyre.testsupport.Slow;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -203,9 +201,6 @@ class NoticesTest {
     @ResourceLock(Resources.SYSTEM_ERR)
     @Slow
     void partitionForWhichTimeWaitsIsNamed() throws Exception {
-        var before = System.err;
-        var logged = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
         var job = Job.named(
                 "j",
                 flow -> flow.source("in", new Uneven())
@@ -216,7 +211,8 @@ class NoticesTest {
                         .count("count")
                         .values()
                         .discard());
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+        try (var logged = new CapturedLog();
+                var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
             var notices = Awaitility.await().until(() -> notices(running), all -> !all.isEmpty());
             assertThat(notices)
                     .singleElement()
@@ -225,15 +221,10 @@ class NoticesTest {
             Awaitility.await().until(() -> !waits(logged).isEmpty());
             assertThat(notices(running)).isNotEmpty();
             assertThat(waits(logged)).hasSize(1);
-        } finally {
-            System.setErr(before);
         }
     }
 
-    private static List<String> waits(ByteArrayOutputStream logged) {
-        return logged.toString(StandardCharsets.UTF_8)
-                .lines()
-                .filter(line -> line.contains("for partition \"quiet\" of \"in\""))
-                .toList();
+    private static List<String> waits(CapturedLog logged) {
+        return logged.linesWith("for partition \"quiet\" of \"in\"");
     }
 }

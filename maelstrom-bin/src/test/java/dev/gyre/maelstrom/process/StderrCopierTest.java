@@ -2,10 +2,9 @@ package dev.gyre.maelstrom.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.CapturedLog;
 import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,16 +62,8 @@ class StderrCopierTest {
         var closed = Files.newInputStream(Files.writeString(folder.resolve("pipe"), "never read"));
         closed.close();
         var log = log(closed);
-        var err = System.err;
-        var said = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(said, true, StandardCharsets.UTF_8));
-        try {
-            log.run();
-        } finally {
-            System.setErr(err);
-        }
 
-        assertThat(said.toString(StandardCharsets.UTF_8)).isEmpty();
+        assertThat(CapturedLog.during(log::run).text()).isEmpty();
         assertThat(log.logTail()).isEmpty();
     }
 }

@@ -13,10 +13,8 @@ import dev.gyre.net.NetSettings;
 import dev.gyre.net.Tls;
 import dev.gyre.net.testing.Guarded;
 import dev.gyre.net.testing.LineClient;
-import java.io.ByteArrayOutputStream;
+import dev.gyre.testsupport.CapturedLog;
 import java.io.IOException;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,10 +109,9 @@ class ClientAuthenticationTest {
     @Test
     void aWrongTokenFailsThePipelinedRequestsAndIsNotLogged() throws Exception {
         start(PLAIN, withTokens());
-        var log = new ByteArrayOutputStream();
-        var err = System.err;
-        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
-        try (var client = new LineClient(node.address());
+        var log = new CapturedLog();
+        try (log;
+                var client = new LineClient(node.address());
                 var unquoted = new LineClient(node.address())) {
             client.send(authenticate("SECRET-but-wrong-token") + "\n" + authenticate(ADMIN) + "\n" + WRITE + "\n");
             assertThat(client.next().orElseThrow()).contains("\"code\":401", "\"in_reply_to\":1");
@@ -123,12 +120,8 @@ class ClientAuthenticationTest {
             assertThat(unquoted.ask("{\"type\":\"authenticate\",\"token\":SECRET}"))
                     .contains("\"code\":12");
             assertThat(client.isClosedByNode()).isTrue();
-        } finally {
-            System.setErr(err);
         }
-        assertThat(log.toString(StandardCharsets.UTF_8))
-                .contains("the token is unknown")
-                .doesNotContain("SECRET");
+        assertThat(log.text()).contains("the token is unknown").doesNotContain("SECRET");
     }
 
     @Test

@@ -13,9 +13,7 @@ import dev.gyre.net.NetSettings;
 import dev.gyre.net.Tls;
 import dev.gyre.net.testing.LineClient;
 import dev.gyre.net.testing.Msg;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import dev.gyre.testsupport.CapturedLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -109,10 +107,9 @@ class TlsTest {
     @Test
     void nodeWithAnotherNodesCertificateOrThatOfAStrangerOrNoneIsRefused() throws Exception {
         var seed = "n0=" + node.address();
-        var log = new ByteArrayOutputStream();
-        var err = System.err;
-        System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
-        try (var thief = new LineClient(
+        var log = new CapturedLog();
+        try (log;
+                var thief = new LineClient(
                         node.address(), TRUSTING.withCertificate(FOLDER.resolve("n1.pem"), FOLDER.resolve("n1.key")));
                 var stranger = start(NetSettings.of("n1").withPeers(seed).securedBy(files("stranger", both())));
                 var plain = start(NetSettings.of("n3").withPeers(seed))) {
@@ -123,14 +120,12 @@ class TlsTest {
                     .toList();
             assertThat(calls).extracting(CompletableFuture::join).allMatch(Outcome.Unknown.class::isInstance);
             await().until(
-                            () -> log.toString(StandardCharsets.UTF_8),
+                            log::text,
                             text -> text.contains("requires TLS")
                                     && (text.contains("TLS: ") || text.contains("no certificate")));
             assertThat(node.status().peers()).isEmpty();
-        } finally {
-            System.setErr(err);
         }
-        var lines = log.toString(StandardCharsets.UTF_8).lines().toList();
+        var lines = log.text().lines().toList();
         // No exception is logged with its trace. A slow step on a busy machine may be logged with its stack.
         assertThat(lines).noneMatch(line -> line.matches("(Caused by: )?(javax?|io\\.netty)\\.[\\w.$]*Exception.*"));
         assertThat(lines)

@@ -10,9 +10,8 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.testing.SourceKit;
-import java.io.ByteArrayOutputStream;
+import dev.gyre.testsupport.CapturedLog;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -110,15 +109,9 @@ class FileSourceTest {
         Files.createSymbolicLink(inbox.resolve("current"), file);
         RotationTest.gzip(file);
         var files = TextFiles.in(inbox).excluding("excluded.*");
-        var logged = new ByteArrayOutputStream();
-        var before = System.err;
-        System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
-        try {
-            assertThat(files.partitions()).containsExactly("a.txt").isEqualTo(files.partitions());
-        } finally {
-            System.setErr(before);
-        }
-        assertThat(logged.toString(StandardCharsets.UTF_8).lines().filter(line -> line.contains(inbox.toString())))
+        var logged = CapturedLog.during(
+                () -> assertThat(files.partitions()).containsExactly("a.txt").isEqualTo(files.partitions()));
+        assertThat(logged.linesWith(inbox.toString()))
                 .map(line -> line.replaceAll(".*/(\\S+) is not read: .*", "$1"))
                 .containsExactly("_committed_1", "a.txt.gz", "b.tmp", "current");
         assertThat(files.sourceWarnings()).singleElement().asString().contains("_committed_1", "3 more");

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.CapturedLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -174,15 +174,9 @@ class TextFormsTest {
         Files.createDirectory(folder.resolve("2026"));
         Files.createDirectory(folder.resolve(".git"));
         var files = TextFiles.in(folder);
-        var logged = new ByteArrayOutputStream();
-        var before = System.err;
-        System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
-        try {
-            assertThat(files.partitions()).containsExactly("a.txt").isEqualTo(files.partitions());
-        } finally {
-            System.setErr(before);
-        }
-        assertThat(logged.toString(StandardCharsets.UTF_8))
+        var logged = CapturedLog.during(
+                () -> assertThat(files.partitions()).containsExactly("a.txt").isEqualTo(files.partitions()));
+        assertThat(logged.text())
                 .containsOnlyOnce("b.txt is not read: it is a broken symbolic link")
                 .containsOnlyOnce("2026 is not read: it is a folder")
                 .doesNotContain(".git");

@@ -9,9 +9,7 @@ import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
+import dev.gyre.testsupport.CapturedLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -23,19 +21,8 @@ import org.junit.jupiter.api.parallel.Resources;
 @ResourceLock(Resources.SYSTEM_ERR)
 class CollisionWarningTest {
     /** Returns the warnings that are logged during an action. */
-    private static List<String> told(Runnable action) {
-        var before = System.err;
-        var bytes = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(bytes, true, StandardCharsets.UTF_8));
-        try {
-            action.run();
-        } finally {
-            System.setErr(before);
-        }
-        return bytes.toString(StandardCharsets.UTF_8)
-                .lines()
-                .filter(line -> line.contains("hash collisions"))
-                .toList();
+    private static List<String> warningsDuring(Runnable action) {
+        return CapturedLog.during(action).linesWith("hash collisions");
     }
 
     private static ObjectTable put(ObjectTable table, Iterable<?> keys) {
@@ -60,21 +47,21 @@ class CollisionWarningTest {
     void collidingStringsAreLoggedAFewTimes() {
         var texts = colliding(11);
         var table = new ObjectTable();
-        var told = told(() -> put(put(table, texts), texts));
+        var warnings = warningsDuring(() -> put(put(table, texts), texts));
 
         assertThat(table.size()).isEqualTo(2_048);
-        assertThat(told).hasSize(2);
-        assertThat(told.getFirst())
+        assertThat(warnings).hasSize(2);
+        assertThat(warnings.getFirst())
                 .contains("probes 512 of the 513 keys in its table")
                 .contains("String " + texts.get(512) + ".");
-        assertThat(told.getLast()).contains("probes 1024 of the 1025 keys");
+        assertThat(warnings.getLast()).contains("probes 1024 of the 1025 keys");
     }
 
     @Test
     void warningNamesTheOperator() {
         CollisionWarning.setOperators("\"count\"");
         try {
-            assertThat(told(() -> put(new ObjectTable(), colliding(10))))
+            assertThat(warningsDuring(() -> put(new ObjectTable(), colliding(10))))
                     .singleElement()
                     .asString()
                     .contains("slow down \"count\": a lookup of one key probes 512");
@@ -87,7 +74,7 @@ class CollisionWarningTest {
     void aLongKeyIsCut() {
         var texts = colliding(10).stream().map(text -> text + "x".repeat(100)).toList();
 
-        assertThat(told(() -> put(new ObjectTable(), texts)))
+        assertThat(warningsDuring(() -> put(new ObjectTable(), texts)))
                 .hasSize(1)
                 .allSatisfy(line -> assertThat(line).contains("x...").doesNotContain("x".repeat(90)));
     }
@@ -101,8 +88,8 @@ class CollisionWarningTest {
                 .map(key -> new SubKey<>(key, "part"))
                 .toList();
 
-        assertThat(told(() -> put(new ObjectTable(), keys))).isEmpty();
-        assertThat(told(() -> put(new ObjectTable(), deeper))).isEmpty();
+        assertThat(warningsDuring(() -> put(new ObjectTable(), keys))).isEmpty();
+        assertThat(warningsDuring(() -> put(new ObjectTable(), deeper))).isEmpty();
     }
 
     @Test
@@ -110,14 +97,14 @@ class CollisionWarningTest {
         var numbers =
                 LongStream.range(0, 1_500).map(CollisionWarningTest::ofOneHash).toArray();
         var table = new LongLongTable(0);
-        var told = told(() -> {
+        var warnings = warningsDuring(() -> {
             for (long number : numbers) {
                 table.cell(number, KeyHash.of(number));
             }
         });
 
-        assertThat(told).hasSize(2);
-        assertThat(told.getFirst())
+        assertThat(warnings).hasSize(2);
+        assertThat(warnings.getFirst())
                 .contains("probes 512 of the 513 keys in its table")
                 .contains("Long " + numbers[512] + ".");
     }
@@ -153,13 +140,13 @@ class CollisionWarningTest {
         var numbers = LongStream.range(0, 1 << 19).boxed().toList();
         var texts = numbers.stream().map(number -> "customer " + number).toList();
         var table = new LongLongTable(0);
-        var told = told(() -> {
+        var warnings = warningsDuring(() -> {
             put(new ObjectTable(), numbers);
             readAgain(put(new ObjectTable(), texts));
             numbers.forEach(number -> table.cell(number, KeyHash.of(number)));
         });
 
-        assertThat(told).isEmpty();
+        assertThat(warnings).isEmpty();
     }
 
     /** Restored keys arrive in slot order, which would cluster them in a table that is still growing. */
