@@ -2,14 +2,16 @@ package dev.gyre.stream.checkpoint;
 
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.snapshot.SnapshotStore.Deleted;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,21 +27,66 @@ final class OrphanSweeper {
     /** The time that the ordinary deletions get after the job has completed. It doubles with each failed sweep. */
     private static final Duration FIRST_DELAY = Duration.ofSeconds(2);
 
+    /** The time after which an unfinished sweep of a complete job is reported. It doubles with each report. */
+    private static final Duration FIRST_REPORT = Duration.ofMinutes(1);
+
+    private static final String ADVICE =
+            "Check that this node can reach the snapshot store. The job's output is not affected";
+
     private final SnapshotStore store;
     private @Nullable FinalSweep finalSweep;
 
-    /** The sweep of a complete job. */
+    /**
+     * The sweep of a complete job. An attempt that hangs is reported but not repeated, because a folder serves its requests
+     * on one thread, where the next attempt would only wait behind it.
+     */
     private static final class FinalSweep {
         private final long generation;
+        private final Supplier<Promise<?>> sweep;
         private long delayNanos = FIRST_DELAY.toNanos();
-        private long waitingSinceNanos;
+        private long reportAfterNanos;
 
-        /** False while an attempt is in progress, and after one has succeeded. */
-        private boolean isWaiting = true;
+        /** The start of the latest attempt, or the completion of the job before the first. */
+        private long startNanos;
 
-        FinalSweep(long generation, long nowNanos) {
+        /** The latest attempt, unless it has failed. */
+        private @Nullable Promise<?> attempt;
+
+        FinalSweep(long generation, Supplier<Promise<?>> sweep, long nowNanos) {
             this.generation = generation;
-            this.waitingSinceNanos = nowNanos;
+            this.sweep = sweep;
+            this.startNanos = nowNanos;
+        }
+
+        void tick(long nowNanos) {
+            long elapsedNanos = nowNanos - startNanos;
+            if (attempt == null) {
+                if (elapsedNanos >= delayNanos) {
+                    begin(nowNanos);
+                }
+            } else if (!attempt.isDone() && elapsedNanos >= reportAfterNanos) {
+                reportAfterNanos = 2 * elapsedNanos;
+                log.warn(
+                        "the deletion of the complete job's obsolete snapshots has not finished after {} s. {}",
+                        Duration.ofNanos(elapsedNanos).toSeconds(),
+                        ADVICE);
+            }
+        }
+
+        private void begin(long nowNanos) {
+            startNanos = nowNanos;
+            delayNanos *= 2;
+            reportAfterNanos = FIRST_REPORT.toNanos();
+            attempt = sweep.get();
+            attempt.whenDone(outcome -> Outcomes.error(outcome).ifPresent(this::failed));
+        }
+
+        private void failed(RpcError error) {
+            attempt = null;
+            log.warn(
+                    "cannot delete the obsolete snapshots of the complete job, and will try again: {}. {}",
+                    error.text(),
+                    ADVICE);
         }
     }
 
@@ -50,7 +97,7 @@ final class OrphanSweeper {
     /** Sweeps once after a commit. The sweep after the next commit makes up for a failure. */
     void committed(ControlState state, long snapshot) {
         if (store.isOfOneJob()) {
-            sweep(state, snapshot, error -> log.debug("the sweep after snapshot {} has failed: {}", snapshot, error));
+            sweep(state, snapshot).whenDone(outcome -> log.debug("sweep after snapshot {}: {}", snapshot, outcome));
         }
     }
 
@@ -60,42 +107,25 @@ final class OrphanSweeper {
             return;
         }
         if (finalSweep == null || finalSweep.generation != state.generation()) {
-            finalSweep = new FinalSweep(state.generation(), nowNanos);
+            finalSweep = new FinalSweep(state.generation(), () -> sweep(state, state.nextSnapshot()), nowNanos);
         }
-        var last = finalSweep;
-        if (last.isWaiting && nowNanos - last.waitingSinceNanos >= last.delayNanos) {
-            last.isWaiting = false;
-            last.waitingSinceNanos = nowNanos;
-            last.delayNanos *= 2;
-            sweep(state, state.nextSnapshot(), error -> {
-                log.warn(
-                        "cannot delete the obsolete snapshots of the complete job, and will try again: {}",
-                        error.text());
-                last.isWaiting = true;
-            });
-        }
+        finalSweep.tick(nowNanos);
     }
 
-    /** Deletes the orphans of the snapshots before {@code end}, and passes the first error to {@code onError}. */
-    private void sweep(ControlState state, long end, Consumer<RpcError> onError) {
+    /** Deletes the orphans of the snapshots before {@code end}. */
+    private Promise<List<Deleted>> sweep(ControlState state, long end) {
         var kept = new TreeSet<String>();
         state.committed().forEach(snapshot -> kept.addAll(snapshot.objects()));
-        Outcomes.whenDone(
-                store.list(),
-                names -> {
-                    var deletions = new ArrayList<Promise<Deleted>>();
-                    for (var name : names) {
-                        var snapshot = state.cluster().flatMap(cluster -> cluster.snapshotOf(name));
-                        if (snapshot.isPresent() && snapshot.get() < end && !kept.contains(name)) {
-                            log.info("deleting {}, which no snapshot refers to", name);
-                            deletions.add(store.delete(name));
-                        }
-                    }
-                    Promise.all(deletions)
-                            .whenDone(all -> Outcomes.errors(all.orThrow()).stream()
-                                    .findFirst()
-                                    .ifPresent(onError));
-                },
-                onError);
+        return Promises.after(store.list(), names -> {
+            var deletions = new ArrayList<Promise<Deleted>>();
+            for (var name : names) {
+                var snapshot = state.cluster().flatMap(cluster -> cluster.snapshotOf(name));
+                if (snapshot.isPresent() && snapshot.get() < end && !kept.contains(name)) {
+                    log.info("deleting {}, which no snapshot refers to", name);
+                    deletions.add(store.delete(name));
+                }
+            }
+            return Promises.all(deletions);
+        });
     }
 }

@@ -19,6 +19,7 @@ import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.SnapshotPart;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStore;
+import dev.gyre.testsupport.CapturedLog;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -112,6 +113,41 @@ class OrphanSweeperTest {
         waitSeconds(3600);
 
         verify(store, times(10)).list();
+    }
+
+    private List<String> warningsWithinSeconds(int seconds) {
+        return CapturedLog.during(() -> waitSeconds(seconds)).linesWith("obsolete snapshots");
+    }
+
+    @Test
+    void hungListingIsReportedUntilItEnds() {
+        var listing = new Promise<List<String>>();
+        doReturn(listing).when(store).list();
+        complete();
+
+        assertThat(warningsWithinSeconds(60)).isEmpty();
+        assertThat(warningsWithinSeconds(600))
+                .map(line -> line.replaceAll(".* after (\\d+ s)\\. Check .*", "$1"))
+                .containsExactly("60 s", "120 s", "240 s", "480 s");
+
+        listing.complete(memory.list().outcome());
+
+        assertThat(warningsWithinSeconds(3600)).isEmpty();
+        assertThat(objects()).containsExactlyInAnyOrder(object(2), OF_ANOTHER_CLUSTER);
+        verify(store, times(1)).list();
+    }
+
+    @Test
+    void hungDeletionIsReportedAndRepeatedIfItFails() {
+        var deletion = new Promise<SnapshotStore.Deleted>();
+        doReturn(deletion).doAnswer(delegatesTo(memory)).when(store).delete(any());
+        complete();
+        assertThat(warningsWithinSeconds(100)).hasSize(1);
+
+        deletion.complete(new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, "the file server does not answer")));
+
+        assertThat(warningsWithinSeconds(3600)).isEmpty();
+        assertThat(objects()).containsExactlyInAnyOrder(object(2), OF_ANOTHER_CLUSTER);
     }
 
     @Test
