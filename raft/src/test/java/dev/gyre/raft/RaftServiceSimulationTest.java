@@ -2,6 +2,7 @@ package dev.gyre.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
 import java.util.Map;
 import java.util.TreeMap;
@@ -42,6 +43,7 @@ class RaftServiceSimulationTest {
     }
 
     @Test
+    @Divided
     void guaranteesHoldThroughPowerLossesAndFaultsAtTheLeader() {
         Seeds.of(3, 2_000)
                 .pinned(521)

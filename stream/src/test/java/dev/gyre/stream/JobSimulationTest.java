@@ -1,6 +1,7 @@
 package dev.gyre.stream;
 
 import dev.gyre.core.simulation.FaultKind;
+import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
 import java.util.EnumSet;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -9,6 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tests a complete job in simulation; see {@link JobRun}. */
+@Divided
 class JobSimulationTest {
     private static final Logger log = LoggerFactory.getLogger(JobSimulationTest.class);
 

@@ -126,7 +126,8 @@ public final class Seeds {
     }
 
     private void forEach(Run run, int threads) {
-        var seeds = stream().toArray();
+        var seeds =
+                isReplay() ? new long[] {first} : SeedDivider.shareOf(stream().toArray());
         var next = new AtomicInteger();
         var failures = new ConcurrentSkipListMap<Integer, Throwable>();
         var progress =

@@ -3,6 +3,7 @@ package dev.gyre.rocksdb;
 import dev.gyre.stream.model.Feature;
 import dev.gyre.stream.model.RandomJobs;
 import dev.gyre.stream.state.DiskState;
+import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -37,6 +38,7 @@ class RandomJobsOnDiskTest {
     }
 
     @Test
+    @Divided
     void everyOperatorEmitsWhatAPlainComputationGives() {
         Seeds.of(15, 5_000).forEach(seed -> withJobs(jobs -> jobs.compare(seed)));
     }

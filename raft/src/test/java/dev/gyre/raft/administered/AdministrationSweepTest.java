@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.simulation.AdminFault;
 import dev.gyre.core.simulation.AdminPlan;
 import dev.gyre.core.simulation.ExtraFaultKind;
+import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -63,6 +64,7 @@ class AdministrationSweepTest {
     }
 
     @Test
+    @Divided
     void guaranteesHoldThroughPowerLossesAndFaultsAtTheLeader() {
         Seeds.of(2, 2_000)
                 .forEachInParallel(seed -> StoreSweep.simulation(seed, Store::new)

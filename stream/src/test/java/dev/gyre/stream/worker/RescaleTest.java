@@ -1,5 +1,6 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
 import org.junit.jupiter.api.Test;
 
@@ -8,6 +9,7 @@ class RescaleTest {
     private static final Seeds SEEDS = Seeds.of(40, 20_000);
 
     @Test
+    @Divided
     void totalsOrderAndTimeSurviveAnyRescale() {
         SEEDS.forEachInParallel(RescaleRun::check);
     }

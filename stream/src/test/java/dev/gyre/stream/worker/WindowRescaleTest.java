@@ -19,6 +19,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.JobFrameCodec;
+import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ public class WindowRescaleTest {
     record Event(long key, long time) {}
 
     @Test
+    @Divided
     void resultsSurviveAnyRescale() {
         var codec = ThreadLocal.withInitial(WindowRescaleTest::codec);
         SEEDS.forEachInParallel(seed -> run(seed, seed % 4 == 0 ? Cluster.asBytes(codec.get()) : frame -> frame));
