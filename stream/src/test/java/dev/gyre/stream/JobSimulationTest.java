@@ -56,6 +56,6 @@ class JobSimulationTest {
 
     @Test
     void outputIsExactWithSnapshotsThroughRaftUnderAllFaults() {
-        sweep(JobRun.Kind.LINKED.onRaft(), Seeds.of(1, 10_000));
+        sweep(JobRun.Kind.LINKED.onRaft(), Seeds.of(1, 10_000).pinned(5847));
     }
 }

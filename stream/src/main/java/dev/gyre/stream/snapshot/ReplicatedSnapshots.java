@@ -399,7 +399,9 @@ public final class ReplicatedSnapshots implements SnapshotStore {
                         object.name(),
                         Math.min(object.size(), (long) object.present() * object.chunkBytes()),
                         object.size());
-                drop(object.put(), object.name());
+                // The seal may already be in the log. If this proposal fails, the next sweep repeats it.
+                propose(ticket -> SnapshotStoreLogEntry.Drop.unlessSealed(ticket, object.put()))
+                        .whenDone(outcome -> log.debug("abort of the upload of {}: {}", object.name(), outcome));
             }
         }
         progress = now;

@@ -66,8 +66,18 @@ sealed interface SnapshotStoreLogEntry {
         }
     }
 
-    /** Removes an upload, even a sealed one. For a negative id, the index of this entry becomes the fence. */
-    record Drop(long ticket, long put, String name) implements SnapshotStoreLogEntry {}
+    /**
+     * Removes an upload. For a negative id, the index of this entry becomes the fence.
+     *
+     * @param name the object to delete if the upload has been sealed. Only the uploader may name it, because no other
+     *     node knows whether the object was reported as stored
+     */
+    record Drop(long ticket, long put, String name) implements SnapshotStoreLogEntry {
+        /** Returns an entry that has no effect if the upload is sealed first. No object has an empty name. */
+        static Drop unlessSealed(long ticket, long put) {
+            return new Drop(ticket, put, "");
+        }
+    }
 
     /** Deletes an object. */
     record Delete(long ticket, String name) implements SnapshotStoreLogEntry {}

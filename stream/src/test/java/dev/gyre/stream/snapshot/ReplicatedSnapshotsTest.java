@@ -37,7 +37,7 @@ class ReplicatedSnapshotsTest {
     }
 
     @Test
-    void boundIsSaidWithWhatToDoAndHeldBeforeAnythingTravels() {
+    void objectBeyondTheLimitIsRefusedWithAdvice() {
         put("a", 300_000);
         var error = error(loop.await(store.put("b", content(random(100_000)))));
         assertThat(error.code()).isEqualTo(ErrorCode.TEMPORARILY_UNAVAILABLE);
@@ -61,7 +61,7 @@ class ReplicatedSnapshotsTest {
     }
 
     @Test
-    void ofTwoPutsOfANameOneIsThere() {
+    void exactlyOneOfTwoPutsOfANameSucceeds() {
         var first = store.put("a", content(random(50_000)));
         var second = loop.store("n0").put("a", content(random(50_001)));
         boolean isFirst = loop.await(first) instanceof Outcome.Ok;
@@ -72,7 +72,7 @@ class ReplicatedSnapshotsTest {
     }
 
     @Test
-    void whatAWriterLeftBehindIsDroppedByWhoeverLeads() {
+    void leaderAbortsTheUploadOfACrashedNode() {
         store.put("a", content(random(300_000)));
         loop.pass(Duration.ofMillis(30));
         loop.node("n3").crash();
@@ -96,7 +96,26 @@ class ReplicatedSnapshotsTest {
     }
 
     @Test
-    void whatWasTakenForNotStoredDoesNotStay() {
+    void acknowledgedObjectSurvivesAnAbortThatFollowsItsSeal() {
+        var cluster = new SimulatedLoop(4, new Settings(400_000, 100, 1, Duration.ofMillis(200)));
+        var voters = List.of(cluster.node("n0"), cluster.node("n1"), cluster.node("n2"));
+        var put = cluster.store("n3").put("a", content(random(300)));
+        cluster.runUntil(() -> cluster.host("n3").table().open().stream().anyMatch(ChunkedSnapshotObject::isWhole));
+
+        // The seal stays uncommitted for two sweeps of the leader, while the uploader's timeout does not expire.
+        cluster.node("n3").skew(Duration.ZERO, 0.01);
+        voters.forEach(voter -> voter.hangDisk(true));
+        cluster.pass(Duration.ofMillis(850));
+        assertThat(put.isDone()).isFalse();
+        voters.forEach(voter -> voter.hangDisk(false));
+
+        cluster.await(put).orThrow();
+        cluster.pass(TWO_SWEEPS);
+        assertThat(cluster.await(cluster.store("n0").get("a")).orThrow()).isEqualTo(random(300));
+    }
+
+    @Test
+    void uploadWithAnUnknownOutcomeIsRemoved() {
         put("before", 10);
         var put = store.put("a", content(random(2_000)));
         for (var node : List.of("n0", "n1", "n2")) {
@@ -110,7 +129,7 @@ class ReplicatedSnapshotsTest {
     }
 
     @Test
-    void nodeThatStartsAgainHasAllAndNothingHoldsWhatIsGone() {
+    void restartedNodeRestoresItsObjectsWithoutRetainingDeletedOnes() {
         for (int i = 0; i < 60; i++) {
             put("object-" + i, 20_000 + i);
             if (i >= 5) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -84,12 +85,19 @@ final class SimulatedLoop extends SnapshotStoreTest.Loop {
         timeline.advanceTo(until);
     }
 
+    /** Advances to the first step after which a condition holds. */
+    void runUntil(BooleanSupplier condition) {
+        long until = timeline.nowNanos() + PATIENCE_NANOS;
+        while (!condition.getAsBoolean()) {
+            assertThat(timeline.runNext(until))
+                    .as("the condition holds within 60 s")
+                    .isTrue();
+        }
+    }
+
     @Override
     <T> Outcome<T> await(Promise<T> promise) {
-        long until = timeline.nowNanos() + PATIENCE_NANOS;
-        while (!promise.isDone()) {
-            assertThat(timeline.runNext(until)).as("a completion within 60 s").isTrue();
-        }
+        runUntil(promise::isDone);
         return promise.outcome();
     }
 
