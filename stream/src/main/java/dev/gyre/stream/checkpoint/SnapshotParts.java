@@ -126,11 +126,23 @@ public final class SnapshotParts {
             objects.forEach(this::delete);
         } else if (decision instanceof Decision.SnapshotCommitted(var committed)) {
             uploads.remove(committed.snapshot());
-            List.copyOf(uploads.headMap(committed.snapshot()).keySet()).forEach(this::discard);
+            discardBefore(committed.snapshot(), state);
             if (isLive && isFirstWorker(state)) {
                 orphans.committed(state, committed.snapshot());
             }
         }
+    }
+
+    /**
+     * Discards the earlier parts for which this node has seen neither a commit nor an abort, unless a retained snapshot
+     * needs them: a node that has installed a Raft snapshot may have missed their commit.
+     */
+    private void discardBefore(long snapshot, ControlState state) {
+        var earlier = uploads.headMap(snapshot);
+        earlier.values()
+                .removeIf(upload -> state.committed().stream()
+                        .anyMatch(kept -> kept.objects().contains(upload.object)));
+        List.copyOf(earlier.keySet()).forEach(this::discard);
     }
 
     /** Discards this worker's part of a snapshot that will not be committed, to free the space for the next. */

@@ -8,6 +8,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.control.ClusterIdentity;
 import dev.gyre.stream.control.CommittedSnapshot;
+import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.Report;
@@ -18,7 +19,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that uploads of snapshot parts are bounded, and that the parts of aborted snapshots are deleted. */
 class SnapshotPartsTest {
@@ -115,7 +119,7 @@ class SnapshotPartsTest {
     }
 
     @Test
-    void workerWaitsWhileMuchIsOnItsWay() {
+    void workerWaitsWhileTooManyBytesAreInFlight() {
         var woken = new ArrayList<String>();
         int written = 0;
         while (!parts.isBehind()) {
@@ -133,7 +137,7 @@ class SnapshotPartsTest {
     }
 
     @Test
-    void ofASnapshotThatIsGivenUpNothingStays() {
+    void partsOfAnAbortedSnapshotAreDiscarded() {
         parts.finish(1, object(1), List.of(ByteBuffer.allocate(5)));
         decide(new Decision.SnapshotAborted(1, 1, "another worker has failed"));
         assertThat(objects()).isEmpty();
@@ -151,8 +155,37 @@ class SnapshotPartsTest {
         assertThat(objects()).containsExactly(object(2));
     }
 
+    /** A node that installs a Raft snapshot gets the state after a commit, but not the decision. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void partWhoseCommitWasMissedStaysWhileASnapshotNeedsIt(boolean isRetained) {
+        parts.finish(1, object(1), List.of(ByteBuffer.allocate(5)));
+        List.of(
+                        new ControlEntry.RegisterWorker(1, 1),
+                        new ControlEntry.StartGeneration(1, List.of(1), Optional.empty()))
+                .forEach(state::apply);
+        commit(1, List.of());
+        if (!isRetained) {
+            commit(2, List.of(object(1)));
+            state.apply(new ControlEntry.RetireSnapshot(1));
+        }
+        assertThat(state.committed()).hasSize(1);
+
+        commit(state.nextSnapshot(), List.of()).forEach(this::decide);
+
+        assertThat(state.committed()).hasSize(2);
+        assertThat(objects()).containsExactly(object(1));
+    }
+
+    /** Commits a snapshot in the job's state, and returns the decisions without passing them on. */
+    private List<Decision> commit(long snapshot, List<String> older) {
+        state.apply(new ControlEntry.BeginSnapshot(snapshot, 1, 1, Optional.empty()));
+        return state.apply(new ControlEntry.CommitSnapshot(
+                snapshot, 1, List.of(new SnapshotPart(1, object(snapshot), 5, 0, older))));
+    }
+
     @Test
-    void partThatCannotBeFoundIsNone() {
+    void missingPartFailsItsSnapshot() {
         var reports = new ArrayList<Report>();
         var whole = new Report.SnapshotTaken(1, 3, new SnapshotPart(2, "a", 5, 0, List.of("b")));
         parts.verify(whole, reports::add);
