@@ -116,7 +116,7 @@ final class JobRun {
         }
 
         SnapshotStores stores(JobWorld world) {
-            return hasStoreOnRaft ? world.replicas.of(STORE) : world.outside();
+            return hasStoreOnRaft ? world.replicated(STORE) : world.outside();
         }
 
         boolean isLinked() {

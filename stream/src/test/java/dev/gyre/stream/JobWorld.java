@@ -7,13 +7,16 @@ import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.Replicas;
+import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** The state that outlives all nodes in a simulation of {@link NumbersJob}, and the invariants that it must satisfy. */
 final class JobWorld {
@@ -38,6 +41,9 @@ final class JobWorld {
 
     private final TreeSet<String> counted = new TreeSet<>();
 
+    /** Lists the snapshot store, if this world has provided it. */
+    private Optional<Supplier<List<String>>> listing = Optional.empty();
+
     /** A decision, and the term of the leader who proposed it. */
     record Decided(long term, Decision decision) {}
 
@@ -61,7 +67,15 @@ final class JobWorld {
 
     /** Returns a factory for snapshot stores that are external to the nodes. */
     SnapshotStores outside() {
-        return SnapshotStores.of(snapshots.store(Runnable::run));
+        var store = snapshots.store(Runnable::run);
+        listing = Optional.of(() -> store.list().outcome().orThrow());
+        return SnapshotStores.of(store);
+    }
+
+    /** Returns a factory for snapshot stores that the nodes replicate. */
+    SnapshotStores replicated(ReplicatedSnapshots.Settings settings) {
+        listing = Optional.of(replicas::storedAnywhere);
+        return replicas.of(settings);
     }
 
     void show(List<?> all) {
@@ -132,6 +146,7 @@ final class JobWorld {
             }
             case Decision.SnapshotCommitted(var snapshot) -> {
                 if (needed.putIfAbsent(snapshot.snapshot(), snapshot.objects()) == null) {
+                    requireNeededObjects();
                     long older = snapshot.parts().stream()
                             .mapToLong(part -> part.older().size())
                             .sum();
@@ -149,6 +164,15 @@ final class JobWorld {
             }
             default -> {}
         }
+    }
+
+    /** Checks that the retained snapshots are whole. A lost object would otherwise show only if a recovery needed it. */
+    private void requireNeededObjects() {
+        listing.ifPresent(stored -> {
+            var lost = needed();
+            stored.get().forEach(lost::remove);
+            assertThat(lost).as("lost objects of retained snapshots").isEmpty();
+        });
     }
 
     /** Checks that each assignment version always has the same set of workers. */
