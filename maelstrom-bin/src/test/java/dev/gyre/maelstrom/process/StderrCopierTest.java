@@ -63,7 +63,7 @@ class StderrCopierTest {
         closed.close();
         var log = log(closed);
 
-        assertThat(CapturedLog.during(log::run).text()).isEmpty();
+        assertThat(CapturedLog.during(log).text()).isEmpty();
         assertThat(log.logTail()).isEmpty();
     }
 }
