@@ -38,6 +38,7 @@ class FullRestoreTest {
                         "-XX:+UseSerialGC", // its largest arrays have to fit into two thirds of the heap
                         "-Xmx" + Effort.scale(192, 512) + "m",
                         "-XX:+ExitOnOutOfMemoryError",
+                        "-XX:+DisplayVMOutputToStderr",
                         "-cp",
                         System.getProperty("java.class.path"),
                         Kv.class.getName(),
@@ -45,7 +46,7 @@ class FullRestoreTest {
                         "--node=n0",
                         "--listen=127.0.0.1:0",
                         "--data-dir=" + folder)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
     }
 

@@ -132,7 +132,9 @@ final class Log<E> {
 
     private void pack(Entry.Data<E> entry, PackedValues<E> values) {
         var block = values.blockFor(entry);
-        if (block != null) {
+        if (block == null) {
+            ring[slot(entry.index())] = values.compact(entry);
+        } else {
             ring[slot(entry.index())] = block;
             positions[slot(entry.index())] = block.nextPosition();
             values.add(block, entry);

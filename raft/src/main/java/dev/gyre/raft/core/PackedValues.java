@@ -75,6 +75,11 @@ final class PackedValues<E> {
         return addBlock(Math.max(doubled, needed), entry.term());
     }
 
+    /** Returns what the log keeps of an entry that is too large to be packed. */
+    Entry.Data<E> compact(Entry.Data<E> entry) {
+        return new Entry.Data<>(entry.index(), entry.term(), packer.compact(entry.value()), entry.sizeBytes());
+    }
+
     private Block addBlock(int desiredBytes, long term) {
         var spare = desiredBytes < MAX_BLOCK_BYTES ? null : spares.poll();
         blocks.add(new Block(spare != null ? spare : new byte[Math.min(desiredBytes, MAX_BLOCK_BYTES)], term));

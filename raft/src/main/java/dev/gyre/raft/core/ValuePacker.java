@@ -18,4 +18,9 @@ public interface ValuePacker<E> {
 
     /** Returns the value in the remaining bytes of a buffer. The result must not refer to the buffer. */
     E read(ByteBuffer from);
+
+    /** Returns the smallest form of a value that is too large to be packed. The result is equal to the value. */
+    default E compact(E value) {
+        return value;
+    }
 }

@@ -70,6 +70,12 @@ public final class ProposalCodec<E> implements EntryCodec<Proposal<E>>, ValuePac
         into.put((byte) name.length).put(name).putLong(proposal.ticket()).put(proposal.bytes());
     }
 
+    /** Returns the proposal without its decoded value. */
+    @Override
+    public Proposal<E> compact(Proposal<E> proposal) {
+        return Proposal.ofBytes(proposal.origin(), proposal.ticket(), proposal.bytes(), values);
+    }
+
     @Override
     public byte[] encode(Proposal<E> proposal) {
         var bytes = ByteBuffer.allocate(sizeBytes(proposal));

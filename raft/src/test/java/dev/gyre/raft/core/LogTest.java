@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.InvariantViolation;
+import dev.gyre.raft.storage.EntryCodec;
+import dev.gyre.raft.wire.Proposal;
+import dev.gyre.raft.wire.ProposalCodec;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
@@ -16,6 +19,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogTest {
     private static final int STEPS = 20_000;
@@ -123,6 +128,30 @@ class LogTest {
         assertThat(arraysOfALogWith(pool).stream().filter(first::contains).count())
                 .isEqualTo(5);
     }
+
+    /** A decoded value would double the memory of the entry, and the state machine may have changed it. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100_000, 700_000})
+    void appliedEntryDoesNotRetainItsDecodedValue(int length) {
+        var codec = EntryCodec.json(Text.class);
+        var value = new Text("x".repeat(length));
+        var bytes = codec.encode(value);
+        var entry = new Entry.Data<>(1, 1, new Proposal<>("n0", 7, value, bytes), bytes.length);
+        var log = new Log<Proposal<Text>>(Position.START);
+        log.packWith(new ProposalCodec<>(codec), new ArrayDeque<>());
+        log.append(entry);
+
+        log.packUpTo(1);
+
+        var kept = (Entry.Data<Proposal<Text>>) log.entryAt(1);
+        assertThat(kept).isEqualTo(entry);
+        assertThat(kept.value().value())
+                .isEqualTo(value)
+                .withFailMessage("the log retains the decoded value")
+                .isNotSameAs(value);
+    }
+
+    record Text(String content) {}
 
     private static final class TextPacker implements ValuePacker<String> {
         final Set<byte[]> arrays = Collections.newSetFromMap(new IdentityHashMap<>());
