@@ -1,6 +1,8 @@
 package dev.gyre.core.codec;
 
 import java.io.IOException;
+import java.io.OutputStream;
+import java.util.function.Supplier;
 
 /**
  * A snapshot codec for an object that a factory creates and configures. Thread-safe, but an object must not change
@@ -15,6 +17,15 @@ public interface ObjectCodec<S> {
      * @throws IOException if the state cannot be written, cannot be read back, or comes back changed
      */
     byte[] encode(S object) throws IOException;
+
+    /**
+     * Writes the snapshot of an object without verifying it or holding it in memory, for example to measure it.
+     *
+     * @param streams supplies an empty stream; it is called again if a deeply nested object needs a second attempt
+     * @return the stream that holds the JSON, closed
+     * @throws IllegalArgumentException if the object cannot be written
+     */
+    <O extends OutputStream> O write(S object, Supplier<O> streams);
 
     /**
      * Returns a new object with the state of a snapshot and the settings of the factory, which it calls once.

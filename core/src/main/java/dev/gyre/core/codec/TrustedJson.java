@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -108,10 +109,29 @@ public final class TrustedJson {
                 throw e;
             }
         }
+        return readTolerantly(new ByteArrayInputStream(json, from, length), reading);
+    }
+
+    /**
+     * Reads a value from a stream.
+     *
+     * @param streams supplies the document from its start, for each attempt
+     */
+    public static <T> T read(Supplier<InputStream> streams, Reading<T> reading) throws IOException {
+        try (var in = FAST.createParser(streams.get())) {
+            return reading.from(in);
+        } catch (IOException e) {
+            if (!isRefusedByParser(e)) {
+                throw e;
+            }
+        }
+        return readTolerantly(streams.get(), reading);
+    }
+
+    private static <T> T readTolerantly(InputStream json, Reading<T> reading) throws IOException {
         return DeepStack.call(() -> {
             // Unlike a charset, a decoder reports malformed UTF-8 instead of replacing it.
-            var text = new InputStreamReader(
-                    new ByteArrayInputStream(json, from, length), StandardCharsets.UTF_8.newDecoder());
+            var text = new InputStreamReader(json, StandardCharsets.UTF_8.newDecoder());
             try (var in = TOLERANT.createParser(text)) {
                 return reading.from(in);
             }

@@ -7,6 +7,7 @@ import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.ObjectCodec;
 import dev.gyre.core.codec.ValueTypeCheck;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -162,6 +163,11 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
         } catch (UnrestorableStateException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    @Override
+    public <O extends OutputStream> O write(S object, Supplier<O> streams) {
+        return codec.writeSnapshot(new State(object), streams);
     }
 
     @Override

@@ -10,9 +10,7 @@ import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.jsontype.TypeDeserializer;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.PayloadType;
-import dev.gyre.core.codec.TrustedJson;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -181,8 +179,7 @@ final class FieldSurvey {
         }
         var member = fields.addCarried(name, shape.isNull());
         if (member != null && json != null) {
-            var bytes = json.getBytes(StandardCharsets.UTF_8);
-            var unused = TrustedJson.read(bytes, 0, bytes.length, in -> {
+            var unused = json.read(in -> {
                 in.nextToken();
                 visit(in, member.typeIn(owner), shape);
                 return this;

@@ -25,7 +25,7 @@ record Shape(
         @Nullable String comparator,
         @Nullable Integer capacity,
         @Nullable Integer id,
-        @Nullable String json,
+        @Nullable CarriedJson json,
         @Nullable Shape content,
         @Nullable SortedMap<String, Shape> components,
         @Nullable SortedMap<String, Shape> fields,
@@ -65,7 +65,7 @@ record Shape(
         return new Shape(kind, comparator, capacity, newId, json, content, components, fields, items);
     }
 
-    Shape withJson(String newJson) {
+    Shape withJson(CarriedJson newJson) {
         return new Shape(kind, comparator, capacity, id, newJson, content, components, fields, items);
     }
 

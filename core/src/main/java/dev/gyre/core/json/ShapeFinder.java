@@ -11,10 +11,8 @@ import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.SealedTypes;
 import dev.gyre.core.codec.TrustedJson;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -324,18 +322,16 @@ final class ShapeFinder {
             return Shape.PLAIN;
         }
         try {
-            var json = TrustedJson.write(
-                    ByteArrayOutputStream::new,
-                    out -> Json.MAPPER
-                            .writerFor(
-                                    declared.isContainerType()
-                                                    || declared.isReferenceType()
-                                                    || declared.isInterface()
-                                                    || SealedTypes.includes(declared.getRawClass())
-                                            ? declared
-                                            : null)
-                            .writeValue(out, value));
-            return shape.withJson(json.toString(StandardCharsets.UTF_8));
+            var json = CarriedJson.of(out -> Json.MAPPER
+                    .writerFor(
+                            declared.isContainerType()
+                                            || declared.isReferenceType()
+                                            || declared.isInterface()
+                                            || SealedTypes.includes(declared.getRawClass())
+                                    ? declared
+                                    : null)
+                    .writeValue(out, value));
+            return shape.withJson(json);
         } catch (IOException e) {
             return blocked("cannot be written as JSON: " + TrustedJson.explain(e));
         }

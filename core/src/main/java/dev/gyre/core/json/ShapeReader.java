@@ -26,9 +26,7 @@ import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.KotlinClasses;
 import dev.gyre.core.codec.PayloadType;
 import dev.gyre.core.codec.SealedTypes;
-import dev.gyre.core.codec.TrustedJson;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.AbstractMap;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -376,8 +374,7 @@ final class ShapeReader {
         for (var member : Members.of(type.getRawClass()).all()) {
             var own = shape.member(member.key());
             if (own.json() != null) {
-                var json = own.json().getBytes(StandardCharsets.UTF_8);
-                var value = TrustedJson.read(json, 0, json.length, hidden -> {
+                var value = own.json().read(hidden -> {
                     hidden.nextToken();
                     return Optional.ofNullable(new ShapeReader(hidden, catalog, shared).read(member.typeIn(type), own));
                 });

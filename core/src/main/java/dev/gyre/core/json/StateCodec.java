@@ -151,19 +151,23 @@ public final class StateCodec<S> {
     }
 
     private byte[] write(S state, ShapeFinder.Found found) {
-        return records.write(state, ByteArrayBuilder::new, out -> {
-                    if (!found.shape().isPlain() || !template.isPlain()) {
-                        out.writeObjectField(Shape.FIELD, found.shape());
-                    }
-                    if (!found.nulls().isEmpty()) {
-                        out.writeObjectField(FieldSurvey.NULLS, found.nulls());
-                    }
-                })
-                .toByteArray();
+        return write(state, found, ByteArrayBuilder::new).toByteArray();
+    }
+
+    private <O extends OutputStream> O write(S state, ShapeFinder.Found found, Supplier<O> streams) {
+        return records.write(state, streams, out -> {
+            if (!found.shape().isPlain() || !template.isPlain()) {
+                out.writeObjectField(Shape.FIELD, found.shape());
+            }
+            if (!found.nulls().isEmpty()) {
+                out.writeObjectField(FieldSurvey.NULLS, found.nulls());
+            }
+        });
     }
 
     /**
-     * Writes the JSON of a state to a stream without its shape and without verifying it, for example to measure it.
+     * Writes the JSON of a state to a stream without its shape and without verifying it. It lacks the fields
+     * that Jackson omits.
      *
      * @param streams supplies an empty stream; it is called again if a deeply nested state needs a second attempt
      * @return the stream that holds the JSON, closed
@@ -171,6 +175,16 @@ public final class StateCodec<S> {
      */
     public <O extends OutputStream> O write(S state, Supplier<O> streams) {
         return records.write(state, streams, out -> {});
+    }
+
+    /**
+     * Works like {@link #write}, but writes all that {@link #encode} would return, so that the state can be measured.
+     *
+     * @hidden
+     */
+    @Internal
+    public <O extends OutputStream> O writeSnapshot(S state, Supplier<O> streams) {
+        return write(state, ShapeFinder.find(state, declared, catalog), streams);
     }
 
     /**
@@ -218,7 +232,7 @@ public final class StateCodec<S> {
         try {
             var record = Json.MAPPER.constructType(
                     records.typeOf(snapshot, 0, snapshot.length).payloadClass());
-            var shape = TrustedJson.read(snapshot, 0, snapshot.length, this::readShape);
+            var shape = TrustedJson.read(snapshot, 0, snapshot.length, in -> readShape(in, snapshot));
             return TrustedJson.read(snapshot, 0, snapshot.length, in -> FieldSurvey.of(in, record, shape, catalog));
         } catch (IOException e) {
             throw records.unreadable(e);
@@ -229,7 +243,7 @@ public final class StateCodec<S> {
     S read(byte[] snapshot) {
         try {
             var record = records.typeOf(snapshot, 0, snapshot.length);
-            var shape = TrustedJson.read(snapshot, 0, snapshot.length, this::readShape);
+            var shape = TrustedJson.read(snapshot, 0, snapshot.length, in -> readShape(in, snapshot));
             if (shape.isPlain()) {
                 return TrustedJson.read(record, snapshot, 0, snapshot.length);
             }
@@ -246,7 +260,7 @@ public final class StateCodec<S> {
     }
 
     /** Returns the shape, which precedes the components. */
-    private Shape readShape(JsonParser in) throws IOException {
+    private Shape readShape(JsonParser in, byte[] snapshot) throws IOException {
         in.nextToken();
         var field = in.nextFieldName();
         if (PayloadType.FIELD.equals(field)) {
@@ -254,7 +268,8 @@ public final class StateCodec<S> {
             field = in.nextFieldName();
         }
         return Shape.FIELD.equals(field) && in.nextToken() == JsonToken.START_OBJECT
-                ? Json.MAPPER.readValue(in, Shape.class)
+                ? CarriedJson.within(snapshot, Json.MAPPER.readerFor(Shape.class))
+                        .readValue(in)
                 : template;
     }
 }
