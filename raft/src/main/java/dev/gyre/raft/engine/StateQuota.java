@@ -33,8 +33,11 @@ public final class StateQuota {
     /** A byte of text takes two on the heap if its string has a character outside Latin-1. */
     private static final int MIN_GROWTH_PER_BYTE = 2;
 
-    /** The most that {@link StateSize} counts for a byte of JSON, which it does in a list of empty strings. */
-    private static final int MAX_GROWTH_PER_BYTE = 23;
+    /** A short command can add much, for example if it copies a value, so the first measurement is early. */
+    private static final int INITIAL_GROWTH_PER_BYTE = 512;
+
+    /** One measurement lowers the expected growth by at most this factor, because a short interval proves little. */
+    private static final int GROWTH_DECAY = 4;
 
     /** Measurements that clients cause take at most this share of the node's time. */
     private static final int TIME_SHARE = 10;
@@ -59,7 +62,7 @@ public final class StateQuota {
     private long appliedBytes = 1;
 
     /** The bytes that each byte of a command is expected to add to the state. */
-    private long growthPerByte = MAX_GROWTH_PER_BYTE;
+    private long growthPerByte = INITIAL_GROWTH_PER_BYTE;
 
     private long restUntilNanos;
 
@@ -152,8 +155,8 @@ public final class StateQuota {
             long before = sizeBytes;
             long commandBytes = appliedBytes;
             measure();
-            growthPerByte = Math.clamp(
-                    Math.ceilDiv(sizeBytes - before, commandBytes), MIN_GROWTH_PER_BYTE, MAX_GROWTH_PER_BYTE);
+            long observed = Math.ceilDiv(sizeBytes - before, commandBytes);
+            growthPerByte = Math.max(observed, Math.max(growthPerByte / GROWTH_DECAY, MIN_GROWTH_PER_BYTE));
             if (sizeBytes > before) {
                 // A type that did not grow the state in its trial may have done so since.
                 hasGrown.values().removeIf(grew -> !grew);

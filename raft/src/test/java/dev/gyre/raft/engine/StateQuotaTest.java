@@ -25,7 +25,7 @@ class StateQuotaTest {
 
     /** A wide string takes twice the bytes of its JSON, and a list of short strings many times more. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3, 17})
+    @ValueSource(ints = {1, 2, 3, 17, 300})
     void stateThatGrowsFasterThanItsCommandsExceedsTheQuotaByAnEighthAtMost(int growthPerByte) {
         var size = new AtomicLong();
         var quota = new StateQuota(80_000_000, size::get, () -> 0);
@@ -49,7 +49,7 @@ class StateQuotaTest {
             quota.measureIfDue();
         }
 
-        assertThat(measurements).hasValue(3);
+        assertThat(measurements).hasValue(6);
     }
 
     @Test
