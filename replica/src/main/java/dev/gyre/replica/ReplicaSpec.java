@@ -207,8 +207,8 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
      * {@linkplain Machine#growthOf add to it}, with {@link ErrorCode#ABORT}. The default is a third of the heap for a
      * machine in memory, and none for a {@link DiskMachine}. The flag {@code --state-quota} takes precedence.
      *
-     * @param bytes the size of the state, or 0 for no quota. For JSON, that is an estimate of the heap that it takes, and
-     *     for another codec the size of a snapshot.
+     * @param bytes the size of the state, or 0 for no quota. In memory, that is an estimate of the machine's heap plus
+     *     the length of its snapshot. With a {@link SnapshotCodec}, it is twice that length.
      * @throws IllegalArgumentException if {@code bytes} is negative
      * @since 0.3.0
      */

@@ -85,6 +85,6 @@ public final class JsonState<M, S extends StateMachine<M>> implements State.InMe
 
     @Override
     public long measure() {
-        return codec.write(machine, StateSize::new).bytes();
+        return codec.writeSnapshot(machine, StateSize::new).bytes();
     }
 }

@@ -1,11 +1,17 @@
 package dev.gyre.raft.engine;
 
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates the heap that a state needs from its JSON, which is written to this stream. The length alone would not do: a
  * map of short strings takes ten times its JSON, and a string with one character outside Latin-1 takes two
  * bytes for each of its characters. A string never counts for less than its JSON, which a snapshot has to hold.
+ *
+ * <p>A snapshot stores the JSON of each private field as a string in its {@code "@shape"}. Such a string counts as the
+ * JSON that it contains.
  */
 public final class StateSize extends OutputStream {
     /** A {@code String} and the header of its array. */
@@ -17,13 +23,31 @@ public final class StateSize extends OutputStream {
     /** The lowest first byte of a character outside Latin-1 in UTF-8. */
     private static final int FIRST_WIDE_BYTE = 0xC4;
 
+    private static final long SHAPE_KEY = eightBytes("\"@shape\"");
+    private static final long FIELD_START = eightBytes("\"json\":\"");
+
     private long bytes;
+    private long jsonBytes;
+
     /** The bytes of ASCII in the current string. */
     private long asciiBytes;
 
     private boolean isWide;
     private boolean isInString;
     private boolean isEscaped;
+
+    /** The last eight bytes, where they may be one of the keys above. */
+    private long recent;
+
+    private int objectDepth;
+    private boolean isInShape;
+
+    /** The size of the private field whose string is being written. */
+    private @Nullable StateSize field;
+
+    private static long eightBytes(String text) {
+        return ByteBuffer.wrap(text.getBytes(StandardCharsets.US_ASCII)).getLong();
+    }
 
     /** Returns the estimate for a state that is already encoded. */
     public static long of(byte[] json) {
@@ -36,25 +60,71 @@ public final class StateSize extends OutputStream {
         return bytes;
     }
 
+    /** Returns the length of the JSON. */
+    public long jsonBytes() {
+        return jsonBytes;
+    }
+
     @Override
     public void write(byte[] json, int from, int length) {
         int to = from + length;
         int at = from;
         while (at < to) {
-            int text = at;
-            while (isInString && !isEscaped && at < to && json[at] >= 0 && json[at] != '"' && json[at] != '\\') {
-                at++;
+            if (!isEscaped && (field != null || (objectDepth > 1 && !isInShape))) {
+                int count = (field != null ? field : this).countText(json, at, to);
+                jsonBytes += count;
+                at += count;
             }
-            bytes += at - text;
-            asciiBytes += at - text;
             if (at < to) {
                 write(json[at++]);
             }
         }
     }
 
+    /** Counts the plain ASCII with which the current string continues, if there is one, and returns its length. */
+    private int countText(byte[] json, int from, int to) {
+        int at = from;
+        while (isInString && !isEscaped && at < to && json[at] >= 0 && json[at] != '"' && json[at] != '\\') {
+            at++;
+        }
+        bytes += at - from;
+        asciiBytes += at - from;
+        return at - from;
+    }
+
     @Override
     public void write(int next) {
+        jsonBytes++;
+        if (field == null) {
+            count(next);
+            followShape(next);
+        } else if (isEscaped || (next != '\\' && next != '"')) {
+            isEscaped = false;
+            field.count(next);
+        } else {
+            if (next == '"') {
+                bytes += field.bytes;
+                field = null;
+            }
+            count(next);
+        }
+    }
+
+    private void followShape(int next) {
+        recent = (recent << Byte.SIZE) | (next & 0xff);
+        if (!isInString && next == '{') {
+            objectDepth++;
+        } else if (!isInString && next == '}') {
+            objectDepth--;
+            isInShape &= objectDepth > 1;
+        } else if (objectDepth == 1 && recent == SHAPE_KEY) {
+            isInShape = true;
+        } else if (isInShape && recent == FIELD_START) {
+            field = new StateSize();
+        }
+    }
+
+    private void count(int next) {
         bytes++;
         isWide |= (next & 0xff) >= FIRST_WIDE_BYTE;
         if (isEscaped) {

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * @param <S> the class of the machine
  */
 public final class Member<C, R, S extends Machine<C, R>> {
-    /** A machine in memory shares the heap with its snapshot, and with the copy that verifies that. */
+    /** The quota counts a machine and its snapshot. The rest is for the copy that verifies that, and for the log. */
     private static final int DEFAULT_QUOTA_HEAP_SHARE = 3;
 
     /** The node's side of a group. */

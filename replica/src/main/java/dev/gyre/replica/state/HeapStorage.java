@@ -1,12 +1,9 @@
 package dev.gyre.replica.state;
 
+import dev.gyre.core.json.StateCodec;
 import dev.gyre.raft.engine.State;
-import dev.gyre.raft.engine.StateSize;
 import dev.gyre.raft.engine.WholeInput;
 import dev.gyre.replica.Machine;
-import dev.gyre.replica.SnapshotCodec;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -17,20 +14,20 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Stores a machine in memory with its {@link SnapshotCodec}. Its size is estimated from what that writes. */
+/** Stores a machine in memory with its {@link MachineFormat}. */
 final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C, R, S> implements State.InMemory {
     private final Supplier<S> factory;
-    private final SnapshotCodec<S> codec;
+    private final MachineFormat<S> format;
 
     /** The initial state as JSON, from which a rollback can start even if the factory returns a singleton. */
-    private final ByteArrayOutputStream initial = new ByteArrayOutputStream();
+    private final byte[] initial;
 
     @SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
-    private record Buffered(byte[] head, ByteArrayOutputStream machine, OptionalLong sizeBytes) implements Image {
+    private record Buffered(byte[] head, byte[] machine, OptionalLong sizeBytes) implements Image {
         @Override
         public void write(OutputStream out) throws IOException {
             out.write(head);
-            machine.writeTo(out);
+            out.write(machine);
         }
     }
 
@@ -45,17 +42,16 @@ final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
         super(program, machine);
         this.factory = factory;
         var codecs = program.codecs();
-        codec = program.snapshotCodec()
-                .orElseGet(() -> new JsonSnapshotCodec<>(
+        format = program.snapshotCodec()
+                .<MachineFormat<S>>map(MachineFormat.Custom::new)
+                .orElseGet(() -> new MachineFormat.Json<>(StateCodec.withFactory(
                         program.type(),
                         machine,
                         factory,
                         codecs.commandType().getRawClass(),
-                        codecs.replyType().getRawClass()));
+                        codecs.replyType().getRawClass())));
         try {
-            if (program.snapshotCodec().isEmpty()) {
-                codec.write(machine, initial);
-            }
+            initial = program.snapshotCodec().isEmpty() ? format.encode(machine) : new byte[0];
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -68,7 +64,7 @@ final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
 
     @Override
     public OptionalLong hash() throws IOException {
-        return OptionalLong.of(codec.hash(replicated.machine()));
+        return OptionalLong.of(format.hash(replicated.machine()));
     }
 
     @Override
@@ -96,19 +92,14 @@ final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     }
 
     private Image encode(byte[] head, S machine) throws IOException {
-        var bytes = new ByteArrayOutputStream();
-        codec.write(machine, bytes);
-        var size = new StateSize();
-        bytes.writeTo(size);
-        return new Buffered(
-                head, bytes, OptionalLong.of(program.snapshotCodec().isEmpty() ? size.bytes() : bytes.size()));
+        var bytes = format.encode(machine);
+        return new Buffered(head, bytes, OptionalLong.of(format.sizeOf(bytes)));
     }
 
     private Replacement decode(InputStream in, Consumer<S> installation) throws IOException {
         var bytes = WholeInput.read(in);
-        var machine = codec.read(new ByteArrayInputStream(bytes));
-        long sizeBytes = program.snapshotCodec().isEmpty() ? StateSize.of(bytes) : bytes.length;
-        return new Decoded(sizeBytes, () -> installation.accept(machine));
+        var machine = format.decode(bytes);
+        return new Decoded(format.sizeOf(bytes), () -> installation.accept(machine));
     }
 
     @Override
@@ -127,13 +118,13 @@ final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
 
     @Override
     public long measure() throws IOException {
-        return encode(new byte[0], replicated.machine()).sizeBytes().orElseThrow();
+        return format.measure(replicated.machine());
     }
 
     @Override
     public void reset() throws IOException {
         if (program.snapshotCodec().isEmpty()) {
-            replicated.reset(codec.read(new ByteArrayInputStream(initial.toByteArray())));
+            replicated.reset(format.decode(initial));
         } else {
             resetTo(factory.get());
         }
