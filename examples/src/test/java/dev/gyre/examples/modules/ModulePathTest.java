@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
@@ -83,6 +84,10 @@ class ModulePathTest {
             {"src":"c1","dest":"n1","body":{"type":"echoed","msg_id":4,"echo":[{"text":"hello"}]}}
             """;
 
+    /** Matches the required class path entries. A module of Gyre is a jar, or in {@code mvn test} a folder. */
+    private static final Pattern LIBRARY = Pattern.compile(
+            "gyre-(core|raft|stream)|(core|raft|stream).target.classes$|jackson-|jspecify|jctools|slf4j-");
+
     /** What a process has printed, on both streams, and its exit code. */
     private record Ended(int code, String output) {}
 
@@ -92,8 +97,7 @@ class ModulePathTest {
     private static String libraries() {
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !entry.endsWith("test-classes") && Files.exists(Path.of(entry)))
-                .filter(entry ->
-                        entry.matches(".*(classes|gyre-(core|raft|stream)|jackson-|jspecify|jctools|slf4j-).*"))
+                .filter(LIBRARY.asPredicate())
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
