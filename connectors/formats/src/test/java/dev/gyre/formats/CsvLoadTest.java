@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Loads a CSV file into PostgreSQL with a small heap, while the process is killed. The system property The effort
+ * Loads a CSV file into PostgreSQL with a small heap, while the process is killed. The effort
  * sets the size of the file. The run needs four times as much disk space.
  *
  * <p>Each process that is to be killed has a <i>gate</i>: a row whose insertion waits for a lock that the test holds. The
