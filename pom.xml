@@ -85,7 +85,7 @@
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- Simulations need the optimizing JIT compiler, but with its default inlining it takes more time than it saves.
-         The connectors' tests are too short for it, except at their full size. -->
+         The tests of most modules are too short for it, except at their full size. -->
     <test.jit.long>-XX:FreqInlineSize=70 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 -XX:LoopOptsCount=5</test.jit.long>
     <test.jit.short>-XX:TieredStopAtLevel=1</test.jit.short>
     <test.jit>${test.jit.long}</test.jit>

@@ -12,6 +12,10 @@
   <name>Gyre admin</name>
   <description>The client and the command line that administer a replicated Gyre service.</description>
 
+  <properties>
+    <test.jit>${test.jit.short}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gyre</groupId>

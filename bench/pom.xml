@@ -13,6 +13,7 @@
   <description>Gyre measured beside other libraries.</description>
 
   <properties>
+    <test.jit>${test.jit.short}</test.jit>
     <microraft.version>0.7</microraft.version>
     <flink.version>2.3.0</flink.version>
   </properties>

@@ -12,6 +12,10 @@
   <name>Gyre examples</name>
   <description>Nodes and dataflows to read, run and copy.</description>
 
+  <properties>
+    <test.jit>${test.jit.short}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gyre</groupId>

@@ -12,6 +12,10 @@
   <name>Gyre JUnit</name>
   <description>Simulations as tests of JUnit: many seeds, small failures, and failing seeds that are tried again.</description>
 
+  <properties>
+    <test.jit>${test.jit.short}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gyre</groupId>

@@ -13,6 +13,7 @@
   <description>The command line that tests nodes: Maelstrom's workloads, faults and checkers.</description>
 
   <properties>
+    <test.jit>${test.jit.short}</test.jit>
     <!-- Run from a checkout by the launchers beside this file; nothing depends on it. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -12,6 +12,10 @@
   <name>Gyre net</name>
   <description>Nodes written with Gyre as servers on a real network.</description>
 
+  <properties>
+    <test.jit>${test.jit.short}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gyre</groupId>

@@ -12,6 +12,10 @@
   <name>Gyre replica</name>
   <description>Replicated state machines and leader election for ordinary applications, with exactly-once clients.</description>
 
+  <properties>
+    <test.jit>${test.jit.short}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gyre</groupId>
