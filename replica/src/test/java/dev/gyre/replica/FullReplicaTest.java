@@ -7,7 +7,6 @@ import dev.gyre.admin.AdminClient;
 import dev.gyre.admin.Cluster;
 import dev.gyre.net.NetSettings;
 import dev.gyre.testsupport.ChildProcess;
-import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -21,13 +20,13 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fills a replica up to its default quota, and then backs it up, restores it and restarts it in the same heap. */
+@Soak
 @Timeout(600)
 class FullReplicaTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -96,17 +95,11 @@ class FullReplicaTest {
         }
     }
 
-    @Test
-    @Slow
-    void replicaThatIsFullOfLongTextsStaysWithinItsHeap() throws Exception {
-        fullReplicaStaysWithinItsHeap(Layout.PRIVATE_MAP, 10_000);
-    }
-
     @ParameterizedTest
-    @Soak
     @CsvSource({
         "PRIVATE_MAP, 4",
         "PRIVATE_MAP, 200",
+        "PRIVATE_MAP, 10000",
         "PUBLIC_LIST, 10000",
         "PRIVATE_OBJECTS, 4",
         "PRIVATE_OBJECTS, 1000",

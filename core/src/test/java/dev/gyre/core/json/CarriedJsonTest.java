@@ -4,12 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.sun.management.ThreadMXBean;
 import dev.gyre.core.codec.DeepStack;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.testsupport.Seeds;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,6 +58,21 @@ class CarriedJsonTest {
             assertThat(codec.writeSnapshot(state, ByteArrayOutputStream::new).toByteArray())
                     .isEqualTo(snapshot);
         });
+    }
+
+    /** Two copies make the snapshot, and one verifies it. */
+    @Test
+    void encodingCopiesALongFieldOnlyThreeTimes() throws Exception {
+        for (int i = 0; i < 4000; i++) {
+            values.put("key " + i, "x".repeat(2000));
+        }
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long length = codec.encode(state).length; // also loads the classes
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        var unused = codec.encode(state);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isBetween(length, 4 * length);
     }
 
     @Test
