@@ -1,6 +1,7 @@
 package dev.gyre.core.codec;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.MapperFeature;
@@ -35,7 +36,7 @@ public final class Json {
 
     private static JsonMapper build() {
         JacksonVersion.check();
-        var builder = JsonMapper.builder()
+        var builder = JsonMapper.builder(new SharedJsonFactory(new JsonFactory()))
                 .addModule(new ParameterNamesModule())
                 .addModule(new Jdk8Module())
                 .addModule(new JavaTimes())

@@ -48,10 +48,10 @@ public final class TrustedJson {
             .maxNumberLength(Integer.MAX_VALUE)
             .build();
 
-    private static final JsonFactory FAST = JsonFactory.builder()
-            .streamReadConstraints(FIRST_LIMITS)
-            .streamWriteConstraints(depth(DeepStack.SHALLOW_LEVELS))
-            .build()
+    private static final JsonFactory FAST = new SharedJsonFactory(JsonFactory.builder()
+                    .streamReadConstraints(FIRST_LIMITS)
+                    .streamWriteConstraints(depth(DeepStack.SHALLOW_LEVELS))
+                    .build())
             .setCodec(Json.MAPPER);
 
     private static final JsonFactory TOLERANT = JsonFactory.builder()

@@ -14,6 +14,7 @@ import dev.gyre.core.codec.LineWriteBuffer;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.codec.TrustedJson;
+import dev.gyre.testsupport.CollidingKeys;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
@@ -160,14 +161,8 @@ class RoundTripPropertyTest {
 
     @Test
     void keysThatCollideInJacksonsSymbolTableAreRead() throws Exception {
-        // Beyond its first three groups of four bytes, the hash of a key does not depend on the order of the groups.
-        var groups = new ArrayList<>(List.of("aaaa", "bbbb", "cccc", "dddd", "eeee", "ffff", "gggg", "hhhh"));
-        var random = new Random(1);
         var tree = JsonNodeFactory.instance.objectNode();
-        while (tree.size() < 5_000) {
-            Collections.shuffle(groups, random);
-            tree.put("same-prefix-" + String.join("", groups), 1);
-        }
+        CollidingKeys.map(5_000, new Random(1)).forEach(tree::put);
         var records = JsonRecords.of(Msg.class);
         var bytes = records.encode(new Msg.Tree(tree));
 

@@ -101,9 +101,11 @@ final class SmilePayloads {
     }
 
     private static <M> M read(PayloadType<M> type, JsonParser parser) throws IOException {
-        try (var smile = new Base64Parser(parser)) {
-            return type.payloadClass().cast(READERS.get(type.payloadClass()).readValue(smile));
-        }
+        var smile = new Base64Parser(parser);
+        Object payload = READERS.get(type.payloadClass()).readValue(smile);
+        // Only after success: closing shares the table of keys, which colliding keys may have damaged.
+        smile.close();
+        return type.payloadClass().cast(payload);
     }
 
     private static final class Writers extends ClassValue<ObjectWriter> {

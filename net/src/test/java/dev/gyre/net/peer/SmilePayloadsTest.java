@@ -22,7 +22,10 @@ import dev.gyre.core.link.LinkFrame;
 import dev.gyre.core.link.LinkMessage;
 import dev.gyre.core.link.PayloadCodec;
 import dev.gyre.core.link.Stamp;
+import dev.gyre.testsupport.CollidingKeys;
 import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Seeds;
+import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -30,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -112,6 +116,29 @@ class SmilePayloadsTest {
 
         assertThat(frame.msgId()).hasValue(7);
         return PeerMessage.of("n0", "n1", frame, type -> TYPES).payload(TYPES);
+    }
+
+    record Counts(Map<String, Integer> counts) {}
+
+    private static void assertArrivesUnchanged(Counts payload) throws Exception {
+        var buffer = Unpooled.buffer();
+        SmilePayloads.write(payload, Hello.PACKED_SINCE, new ByteBufOutputStream(buffer));
+        assertThat(SmilePayloads.read(PayloadTypes.of(Counts.class).of(payload), buffer.nioBuffer()))
+                .isEqualTo(payload);
+    }
+
+    @Test
+    void ordinaryMessagesAreReadAfterOnesWithCollidingKeys() {
+        Seeds.of(20, 200).forEach(seed -> {
+            var random = new Random(seed);
+            assertArrivesUnchanged(new Counts(CollidingKeys.map(1_000, random)));
+            assertArrivesUnchanged(new Counts(CollidingKeys.map(1_000, random)));
+            for (int message = 0; message < 100; message++) {
+                var counts = new HashMap<String, Integer>();
+                random.ints(20).forEach(key -> counts.put("key " + key, 1));
+                assertArrivesUnchanged(new Counts(counts));
+            }
+        });
     }
 
     @Test
