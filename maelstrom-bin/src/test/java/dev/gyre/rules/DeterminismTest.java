@@ -1,14 +1,19 @@
 package dev.gyre.rules;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.lang.ArchCondition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -113,6 +118,12 @@ class DeterminismTest {
             "java.util.HashMap.values",
             "java.util.HashSet.iterator");
 
+    /** Matches the end of a string literal, from a format specifier whose result depends on the locale. */
+    private static final String LOCALIZED = "%[-+,.$\\d]*[defgtS](?:[^\"\\\\\n]|\\\\.|\"\\s*\\+\\s*\")*+\"";
+
+    private static final Pattern FORMAT_WITHOUT_LOCALE =
+            Pattern.compile(LOCALIZED + "\\)?\\s*\\.formatted\\(|\\.(?:format|printf)\\(\\s*\"[^\n]*?" + LOCALIZED);
+
     private static String target(JavaAccess<?> access) {
         return access.getTargetOwner().getName() + "." + access.getName();
     }
@@ -141,6 +152,22 @@ class DeterminismTest {
                 .should()
                 .accessTargetWhere(forbidden())
                 .check(CLASSES);
+    }
+
+    /** Some locales have other digits, which must not reach the name of a file or a trace. */
+    @Test
+    void numbersAreNotFormattedInTheDefaultLocale() throws IOException {
+        var faults = new ArrayList<String>();
+        for (var file : Project.sources()) {
+            var name = Project.name(file);
+            if (Project.LIBRARIES.stream().anyMatch(library -> name.startsWith(library + "/src/main/java/"))
+                    && FORMAT_WITHOUT_LOCALE.matcher(Files.readString(file)).find()) {
+                faults.add(name);
+            }
+        }
+        assertThat(faults)
+                .as("files that must use String.format(Locale.ROOT, …)")
+                .isEmpty();
     }
 
     @Test

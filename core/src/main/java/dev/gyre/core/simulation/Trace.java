@@ -3,6 +3,7 @@ package dev.gyre.core.simulation;
 import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -84,7 +85,7 @@ public final class Trace implements SimulatedNetwork.Observer {
 
     private void keep(String line) {
         if (lines != null) {
-            lines.add("%.6f s: %s".formatted(timeline.nowNanos() / 1e9, line));
+            lines.add(String.format(Locale.ROOT, "%.6f s: %s", timeline.nowNanos() / 1e9, line));
         }
     }
 

@@ -4,6 +4,7 @@ import dev.gyre.raft.core.Snapshot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
@@ -28,15 +29,26 @@ final class BatchDump implements Consumer<Finding> {
             case Finding.Segment segment -> add(segment.file());
             case Finding.Batch batch -> {
                 if (isInRange(batch.records())) {
-                    add("%10d %8d %8d  %s"
-                            .formatted(batch.offset(), batch.sequence(), batch.payloadBytes(), text(batch.records())));
+                    add(String.format(
+                            Locale.ROOT,
+                            "%10d %8d %8d  %s",
+                            batch.offset(),
+                            batch.sequence(),
+                            batch.payloadBytes(),
+                            text(batch.records())));
                 }
             }
             case Finding.BrokenBatch broken ->
-                add("%10d %8d %8d  WRONG CHECKSUM OR INCOMPLETE"
-                        .formatted(broken.offset(), broken.sequence(), broken.payloadBytes()));
-            case Finding.Damage damage -> add("%10d DAMAGE  %s".formatted(damage.offset(), damage.what()));
-            case Finding.Torn torn -> add("%10d torn, up to %d".formatted(torn.offset(), torn.sizeBytes()));
+                add(String.format(
+                        Locale.ROOT,
+                        "%10d %8d %8d  WRONG CHECKSUM OR INCOMPLETE",
+                        broken.offset(),
+                        broken.sequence(),
+                        broken.payloadBytes()));
+            case Finding.Damage damage ->
+                add(String.format(Locale.ROOT, "%10d DAMAGE  %s", damage.offset(), damage.what()));
+            case Finding.Torn torn ->
+                add(String.format(Locale.ROOT, "%10d torn, up to %d", torn.offset(), torn.sizeBytes()));
             case Finding.Gap gap -> {}
             case Finding.Content content -> {}
         }

@@ -2,6 +2,7 @@ package dev.gyre.raft.storage;
 
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.Membership;
+import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -44,7 +45,7 @@ final class EntryDump implements Consumer<Finding> {
 
     private static String line(Entry<byte[]> entry) {
         var size = entry instanceof Entry.Data<byte[]> data ? String.valueOf(data.value().length) : "";
-        return "%10d %6d %8s  %s".formatted(entry.index(), entry.term(), size, content(entry));
+        return String.format(Locale.ROOT, "%10d %6d %8s  %s", entry.index(), entry.term(), size, content(entry));
     }
 
     private static String content(Entry<byte[]> entry) {

@@ -4,6 +4,7 @@ import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** One volume of the journal: a file that is named after the sequence number of its first frame. */
@@ -33,7 +34,7 @@ final class JournalVolume implements PendingWrites.Source {
 
     /** Starts a volume, reusing a spare file if there is one. */
     JournalVolume(Storage files, long firstSequence, SpareFiles spares) {
-        name = PREFIX + "%019d".formatted(firstSequence);
+        name = PREFIX + String.format(Locale.ROOT, "%019d", firstSequence);
         spares.use(name);
         file = files.open(name);
     }

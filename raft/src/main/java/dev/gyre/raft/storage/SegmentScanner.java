@@ -3,6 +3,7 @@ package dev.gyre.raft.storage;
 import dev.gyre.core.Storage;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -64,7 +65,7 @@ final class SegmentScanner {
 
     /** Returns the name of the segment that begins with batch {@code first}. */
     static String nameOf(long first) {
-        return PREFIX + "%019d".formatted(first);
+        return PREFIX + String.format(Locale.ROOT, "%019d", first);
     }
 
     static boolean isSegment(String name) {

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,6 +67,21 @@ class JournalTest {
 
     private static PersistedState<String> stateOf(RaftLog<String> log) {
         return log.recovered().outcome().orThrow();
+    }
+
+    @Test
+    void filesWrittenInALocaleWithOtherDigitsOpenInAnother() {
+        var usual = Locale.getDefault(Locale.Category.FORMAT);
+        Locale.setDefault(Locale.Category.FORMAT, Locale.forLanguageTag("ar-EG"));
+        try {
+            var journal = journal();
+            append(open(journal), 1);
+            journal.endTurn();
+        } finally {
+            Locale.setDefault(Locale.Category.FORMAT, usual);
+        }
+
+        assertThat(stateOf(open(journal()).getFirst()).entries()).hasSize(1);
     }
 
     @Test
