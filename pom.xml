@@ -51,13 +51,12 @@
     <module>examples</module>
     <module>compatibility</module>
     <module>maelstrom-bin</module>
-    <module>test-report</module>
   </modules>
 
   <properties>
     <!-- The version of all modules. -->
     <revision>0.3.0</revision>
-    <!-- Set these two when publishing the jars: mvn -Pinstall deploy -Dgyre.url=… -Dgyre.scm=… -->
+    <!-- Set these two when publishing the jars; see HACKING.md. -->
     <gyre.url/>
     <gyre.scm/>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
@@ -92,8 +91,9 @@
     <!-- The JUnit tags that a build leaves out; see Slow and Soak in test-support. -->
     <excludedGroups>slow,soak</excludedGroups>
     <gyre.effort>1</gyre.effort>
-    <!-- Whether test-report accepts skipped tests. -->
+    <!-- Whether the report at the end of a build accepts skipped tests. -->
     <gyre.maySkip>true</gyre.maySkip>
+    <support.java>${java.home}/bin/java</support.java>
   </properties>
 
   <dependencyManagement>
@@ -412,6 +412,10 @@
       <activation>
         <jdk>(,21)</jdk>
       </activation>
+      <properties>
+        <!-- The exec plugin looks for a bare name in the selected JDK. -->
+        <support.java>java</support.java>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -551,6 +555,41 @@
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
+    <profile>
+      <!-- Ends every build, also one of a few modules, with the tests that were slow, skipped or failed. -->
+      <id>report</id>
+      <activation>
+        <file>
+          <exists>src/test/java</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>report</id>
+                <phase>test</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <arguments combine.children="append">
+                    <argument>dev.gyre.testsupport.BuildReport</argument>
+                    <argument>${maven.multiModuleProjectDirectory}</argument>
+                    <argument>${maven.build.timestamp}</argument>
+                    <argument>${gyre.maySkip}</argument>
+                    <argument>${project.artifactId}</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 
   <build>
@@ -634,6 +673,30 @@
             <environmentVariables>
               <!-- The AWS SDK would ask the instance metadata service for a missing region or credentials. -->
               <AWS_EC2_METADATA_DISABLED>true</AWS_EC2_METADATA_DISABLED>
+            </environmentVariables>
+          </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-deploy-plugin</artifactId>
+          <version>3.1.4</version>
+        </plugin>
+        <!-- Runs the programs of test-support. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version>
+          <configuration>
+            <skip>${maven.test.skip}</skip>
+            <executable>${support.java}</executable>
+            <arguments>
+              <argument>-cp</argument>
+              <argument>${maven.multiModuleProjectDirectory}/test-support/target/classes</argument>
+            </arguments>
+            <!-- Maven converts an object to text only if it is part of a longer value. -->
+            <environmentVariables>
+              <REACTOR_PROJECTS>projects ${reactorProjects}</REACTOR_PROJECTS>
+              <USER_PROPERTIES>properties ${session.userProperties}</USER_PROPERTIES>
             </environmentVariables>
           </configuration>
         </plugin>

@@ -16,11 +16,12 @@ import java.util.TreeMap;
 
 /**
  * The summary that ends a build: its slowest test classes, the tests that it skipped and why, and those that failed.
- * The module {@code test-report} runs it after all others.
+ * Maven runs this class after the tests of each module, and the last module of the {@link Reactor} prints the report.
  *
  * @param results the results of all modules
+ * @param settings the settings on the command line
  */
-public record BuildReport(List<ClassResult> results) {
+public record BuildReport(List<ClassResult> results, TestSettings settings) {
     private static final int SLOWEST_CLASSES = 10;
 
     /** The end of a long log may be all that its reader has, so it shows the start of each failure's trace. */
@@ -31,10 +32,19 @@ public record BuildReport(List<ClassResult> results) {
     /**
      * Prints the report, and exits with code 1 if the build must fail.
      *
-     * @param arguments the checkout, the instant at which the build started, and whether tests may be skipped
+     * @param arguments the checkout, the instant at which the build started, whether tests may be skipped, and the
+     *     module whose tests have ended
      */
     public static void main(String[] arguments) throws IOException {
-        var report = new BuildReport(ClassResult.readAll(Path.of(arguments[0]), Instant.parse(arguments[1])));
+        var checkout = Path.of(arguments[0]);
+        var start = Instant.parse(arguments[1]);
+        var reactor = Reactor.parse(
+                checkout.resolve("test-support/target/builds/" + start.getEpochSecond()),
+                System.getenv().getOrDefault("REACTOR_PROJECTS", ""));
+        if (!reactor.finish(arguments[3])) {
+            return;
+        }
+        var report = new BuildReport(ClassResult.readAll(checkout, start), TestSettings.ofThisBuild());
         boolean maySkip = Boolean.parseBoolean(arguments[2]);
         report.lines(maySkip).forEach(System.out::println);
         if (!report.passes(maySkip)) {
@@ -43,14 +53,16 @@ public record BuildReport(List<ClassResult> results) {
     }
 
     boolean passes(boolean maySkip) {
-        return failures().isEmpty() && (maySkip || skips().isEmpty());
+        return failures().isEmpty() && (maySkip || skips().isEmpty()) && (tests() > 0 || !settings.namesTests());
     }
 
     List<String> lines(boolean maySkip) {
-        var lines = new ArrayList<String>();
-        if (results.isEmpty()) {
-            return lines;
+        if (tests() == 0) {
+            return settings.namesTests()
+                    ? List.of("[ERROR] No test matches " + settings + ". Check the name, and the modules after -pl.")
+                    : List.of();
         }
+        var lines = new ArrayList<String>();
         lines.add("The slowest test classes:");
         results.stream()
                 .sorted(Comparator.comparingDouble(ClassResult::seconds).reversed())
@@ -74,12 +86,17 @@ public record BuildReport(List<ClassResult> results) {
         }
         int failed = failures().size();
         int skipped = skips().size();
-        int passed = results.stream().mapToInt(ClassResult::tests).sum() - failed - skipped;
-        lines.add(passed + " passed, " + failed + " failed, " + skipped + " skipped");
+        int passed = tests() - failed - skipped;
+        lines.add(passed + " passed, " + failed + " failed, " + skipped + " skipped"
+                + (settings.values().isEmpty() ? "" : ", with " + settings));
         if (!maySkip && skipped > 0) {
             lines.add("This build allows no skipped tests. Follow the advice above, or add -Dgyre.maySkip=true.");
         }
         return lines;
+    }
+
+    private int tests() {
+        return results.stream().mapToInt(ClassResult::tests).sum();
     }
 
     private List<Skip> skips() {

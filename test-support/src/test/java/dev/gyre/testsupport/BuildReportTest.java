@@ -26,8 +26,25 @@ class BuildReportTest {
         Files.setLastModifiedTime(file, FileTime.from(time));
     }
 
-    private BuildReport report() throws IOException {
-        return new BuildReport(ClassResult.readAll(checkout, START));
+    private BuildReport report(String... settings) throws IOException {
+        return new BuildReport(
+                ClassResult.readAll(checkout, START), TestSettings.parse("{" + String.join(", ", settings) + "}"));
+    }
+
+    @Test
+    void nameThatMatchesNoTestFailsTheBuild() throws IOException {
+        write("core", "ATest", START);
+
+        assertThat(report("test=ATest#none").lines(true).getFirst()).contains("No test matches -Dtest=ATest#none");
+        assertThat(report("test=ATest#none").passes(true)).isFalse();
+        assertThat(report("test=ATest#none", "skipTests=true").passes(true)).isTrue();
+    }
+
+    @Test
+    void lastLineRepeatsTheSettings() throws IOException {
+        write("core", "ATest", START, "");
+
+        assertThat(report("gyre.seed=147").lines(true)).endsWith("1 passed, 0 failed, 0 skipped, with -Dgyre.seed=147");
     }
 
     @Test
