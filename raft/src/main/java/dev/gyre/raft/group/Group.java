@@ -215,7 +215,7 @@ public final class Group<E> implements JoiningReplica<E> {
                 label,
                 term,
                 state.snapshot().last().index() + state.entries().size(),
-                options.durability().isDurable() ? "on durable storage" : "IN MEMORY: a restart loses the log");
+                options.durability().isDurable() ? "in the node's files" : "IN MEMORY: a restart loses the log");
         logWriter.start(storage);
         var core = createCore(storage, state);
         var damageReporter = new DamageReporter(label, shared.monitoring(), name(), storage.damages());
