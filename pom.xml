@@ -359,6 +359,13 @@
               <detectJavaApiLink>false</detectJavaApiLink>
               <detectOfflineLinks>false</detectOfflineLinks>
               <quiet>true</quiet>
+              <!-- The plugin would include the packages that are exported only to Gyre's own modules. -->
+              <excludePackageNames>
+                dev.gyre.core.codec, dev.gyre.core.harness, dev.gyre.core.health, dev.gyre.core.host.realtime,
+                dev.gyre.core.loop, dev.gyre.core.page, dev.gyre.core.types, dev.gyre.formats.mapping,
+                dev.gyre.raft.admin, dev.gyre.raft.engine,
+                dev.gyre.stream.node, dev.gyre.stream.routes, dev.gyre.stream.rows, dev.gyre.stream.state
+              </excludePackageNames>
             </configuration>
           </plugin>
         </plugins>
@@ -520,6 +527,17 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <!-- Finds the errors that would stop the Javadoc of "mvn -Pinstall". -->
+                    <arg>-Xdoclint:all/protected,-missing</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

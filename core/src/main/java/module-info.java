@@ -60,6 +60,8 @@ module dev.gyre.core {
             dev.gyre.formats,
             dev.gyre.postgres,
             dev.gyre.raft,
+            dev.gyre.registry,
+            dev.gyre.rocksdb,
             dev.gyre.stream;
 
     opens dev.gyre.core.codec to

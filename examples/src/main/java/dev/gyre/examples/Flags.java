@@ -7,7 +7,7 @@ import java.util.function.Function;
 /**
  * A compatibility wrapper for {@link dev.gyre.core.host.Flags}.
  *
- * @deprecated Use {@link dev.gyre.core.host.Flags}.
+ * @deprecated Use {@link dev.gyre.core.host.Flags dev.gyre.core.host.Flags}.
  */
 @Deprecated(since = "0.3.0")
 public final class Flags {

@@ -1,5 +1,6 @@
 package dev.gyre.rules;
 
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
@@ -44,6 +45,18 @@ final class Project {
     /** Returns the main classes of all modules that are built. They are imported once, because that takes seconds. */
     static JavaClasses classes() {
         return Imported.CLASSES;
+    }
+
+    /** Returns the main classes of one module. */
+    static List<JavaClass> classesOf(String module) {
+        var folder = file(module).resolve("target/classes");
+        var own = classes().stream()
+                .filter(type -> Path.of(type.getSource().orElseThrow().getUri()).startsWith(folder))
+                .toList();
+        if (own.isEmpty()) {
+            throw new IllegalStateException(module + " is not built: add -am to Maven's arguments");
+        }
+        return own;
     }
 
     private static final class Imported {

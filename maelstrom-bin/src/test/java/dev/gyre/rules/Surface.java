@@ -6,7 +6,6 @@ import com.tngtech.archunit.core.domain.properties.HasModifiers;
 import dev.gyre.core.Internal;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -26,14 +25,7 @@ final class Surface {
 
     Surface() throws IOException {
         for (var library : Project.LIBRARIES) {
-            var classes = Project.file(library).resolve("target/classes");
-            var own = Project.classes().stream()
-                    .filter(type ->
-                            Path.of(type.getSource().orElseThrow().getUri()).startsWith(classes))
-                    .toList();
-            if (own.isEmpty()) {
-                throw new IllegalStateException(library + " is not built: add -am to Maven's arguments");
-            }
+            var own = Project.classesOf(library);
             types.addAll(own);
             var isExported = exportsOf(library);
             own.stream().map(JavaClass::getPackageName).distinct().forEach(name -> {

@@ -156,7 +156,7 @@ class SurfaceTest {
                 .isEmpty();
     }
 
-    /** Maven's {@code excludePackageNames} has no effect on a package that a module exports. */
+    /** The Javadoc tool does not know the marker of a package. */
     @Test
     void typesAreMarkedOneByOneSoThatTheJavadocHidesThem() {
         assertThat(surface.exported().stream()

@@ -10,7 +10,7 @@ import dev.gyre.raft.core.RaftSettings;
 /**
  * A compatibility wrapper for {@link dev.gyre.raft.replicated.ReplicatedNode}.
  *
- * @deprecated Extend {@link dev.gyre.raft.replicated.ReplicatedNode}.
+ * @deprecated Extend {@link dev.gyre.raft.replicated.ReplicatedNode dev.gyre.raft.replicated.ReplicatedNode}.
  */
 @Deprecated(since = "0.3.0")
 public class ReplicatedNode<M, S extends State<M>> implements Service<M, RaftEvent<Command<M>>> {

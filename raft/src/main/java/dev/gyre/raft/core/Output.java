@@ -82,7 +82,7 @@ public final class Output<E> {
         return Optional.ofNullable(write);
     }
 
-    /** Returns the messages, such as votes and acknowledgements, that must wait for the write {@link #afterToken}. */
+    /** Returns the messages, such as votes and acknowledgements, that must wait for the write {@code afterToken}. */
     public List<Message<E>> sendWhenDurable() {
         return sendWhenDurable;
     }

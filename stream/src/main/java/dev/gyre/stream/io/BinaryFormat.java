@@ -19,7 +19,7 @@ public interface BinaryFormat<T> {
      * Opens a file after its first {@code skip} records.
      *
      * @throws IOException if the file is malformed. The source then {@linkplain Output#reject rejects} it as a whole
-     * @throws PermanentFailure if the file is valid, but does not fit the program
+     * @throws dev.gyre.stream.api.PermanentFailure if the file is valid, but does not fit the program
      */
     Reader<T> open(Content file, long skip) throws IOException;
 

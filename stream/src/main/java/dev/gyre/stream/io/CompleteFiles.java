@@ -26,7 +26,7 @@ import java.util.Optional;
  *
  * <p>A file that is replaced after it was read is not read again, and causes a warning. One that is deleted or replaced
  * while it is being read fails the job. A malformed record, or the rest of a malformed file, is
- * {@linkplain Output#reject rejected}. While a bucket is unavailable, the source waits for it.
+ * {@linkplain dev.gyre.stream.api.Output#reject rejected}. While a bucket is unavailable, the source waits for it.
  *
  * <p>Instances are immutable: each setting returns a modified copy.
  *

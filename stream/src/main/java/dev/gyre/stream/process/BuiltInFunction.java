@@ -1,5 +1,6 @@
 package dev.gyre.stream.process;
 
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.StateSpec;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.gyre.stream.process;
 
+import dev.gyre.stream.api.Retention;
+
 /**
  * The wrapper of a change that stems from a {@linkplain Retention#silent silent expiry} alone. Operators on tables apply
  * it like any other change and wrap its consequences in turn, and {@link dev.gyre.stream.Table#changes} omits the

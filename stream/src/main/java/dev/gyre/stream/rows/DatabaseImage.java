@@ -75,7 +75,7 @@ public record DatabaseImage(
     /**
      * Reads the stored form.
      *
-     * @throws CodecException if the bytes are not an image
+     * @throws dev.gyre.stream.codec.CodecException if the bytes are not an image
      */
     public static DatabaseImage read(BytesIn in) {
         int id = in.readVarint(0, Integer.MAX_VALUE, "an id");

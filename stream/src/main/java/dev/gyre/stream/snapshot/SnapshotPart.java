@@ -40,7 +40,7 @@ public final class SnapshotPart {
     /** The full version of each section, without its changes. */
     private final Map<Section, SectionRef> sections;
 
-    /** The sections whose rows are in the files of the {@link #image}. */
+    /** The sections whose rows are in the files of a database. */
     private final Map<SectionRef, Outlines.Outline> outlines = new LinkedHashMap<>();
 
     private @Nullable DatabaseImage image;
@@ -107,7 +107,7 @@ public final class SnapshotPart {
         return Optional.ofNullable(image);
     }
 
-    /** Returns whether a section has its rows in the files of the {@link #image}. */
+    /** Returns whether a section has its rows in the files of the database. */
     public boolean isOutline(SectionRef ref) {
         return outlines.containsKey(ref);
     }

@@ -1,5 +1,8 @@
 package dev.gyre.stream.store;
 
+import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.TransientFailure;
+import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;

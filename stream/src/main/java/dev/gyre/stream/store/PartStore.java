@@ -1,6 +1,7 @@
 package dev.gyre.stream.store;
 
 import dev.gyre.stream.api.PendingOutput;
+import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkNotice;
 import java.io.IOException;
 import java.util.Optional;

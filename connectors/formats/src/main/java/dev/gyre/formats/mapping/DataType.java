@@ -34,7 +34,7 @@ public sealed interface DataType {
     /** A {@link List}. */
     record ListOf(Slot element) implements DataType {}
 
-    /** A {@link Map} whose keys are strings. */
+    /** A {@link java.util.Map} whose keys are strings. */
     record MapOf(Slot value) implements DataType {}
 
     /** A record. */
