@@ -34,6 +34,12 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
 class KafkaPropertiesTest {
+    /**
+     * Each login hashes the password, which can outlast the default timeout in a new JVM on a busy machine. This one is
+     * still below the request timeout of a hosted cluster, which the connector has to reduce.
+     */
+    private static final Map<String, String> TIME_TO_LOG_IN = Map.of("default.api.timeout.ms", "29000");
+
     private final TestTopic topic = TestTopic.create("properties", 1);
     private final String secured = TestBroker.shared().securedServers();
     private final List<String> calls = new CopyOnWriteArrayList<>();
@@ -102,11 +108,13 @@ class KafkaPropertiesTest {
     }
 
     private KafkaSource<String> securedSource() {
-        return KafkaSource.topics(secured, topic.name()).values(StringDeserializer::new);
+        return KafkaSource.topics(secured, topic.name())
+                .values(StringDeserializer::new)
+                .properties(TIME_TO_LOG_IN);
     }
 
     private KafkaSink<String> securedSink() {
-        return KafkaSink.values(secured, topic.name(), StringSerializer::new);
+        return KafkaSink.values(secured, topic.name(), StringSerializer::new).properties(TIME_TO_LOG_IN);
     }
 
     @Test
