@@ -36,7 +36,7 @@ class JobSimulationTest {
 
     @Test
     void outputIsExactOverLinksUnderAllFaults() {
-        sweep(JobRun.Kind.LINKED, Seeds.of(4, 10_000));
+        sweep(JobRun.Kind.LINKED, Seeds.of(4, 10_000).pinned(6776));
     }
 
     @Test

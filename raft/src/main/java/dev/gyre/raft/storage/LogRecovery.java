@@ -36,6 +36,10 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     /** The sequence number of the last damaged batch, or {@link Long#MAX_VALUE} until a valid batch follows it. */
     private long lastDamagedBatch = Long.MAX_VALUE;
 
+    private long lastReadBatch;
+    /** The sequence number of the last batch that is missing or unreadable before one that was read, or 0. */
+    private long lastSkippedBatch;
+
     private DurabilityPledge pledge = DurabilityPledge.NONE;
     private Position lacksUpTo = Position.START;
     private boolean isSnapshotLost;
@@ -65,6 +69,7 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     void run() {
         scanner.run();
         pledge = DurabilityPledgeFile.read(storage);
+        pledge = pledge.membersAt(membersIndexBeforeDamage());
         var members = replay.membership();
         var acknowledged = acknowledgedEnd();
         repair();
@@ -97,6 +102,21 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
         }
         var found = replay.logState().last();
         return found.isAtLeastAsUpToDateAs(pledged) ? found : pledged;
+    }
+
+    /**
+     * Returns an index after which the log had no configuration entry, or {@link Long#MAX_VALUE} if that is unknown. A
+     * power failure can leave the pledge behind the log. The later batches then have to be readable.
+     */
+    private long membersIndexBeforeDamage() {
+        if (pledge.batch() >= scanner.sequence()) {
+            return pledge.membersIndex();
+        }
+        if (lastSkippedBatch > pledge.batch() || !replay.isEndKnown()) {
+            return Long.MAX_VALUE;
+        }
+        boolean isAllRead = pledge.batch() == 0 && !replay.isMended();
+        return isAllRead ? replay.membersIndex() : Math.max(replay.membersIndex(), pledge.membersIndex());
     }
 
     /** Falls back to the intact part of the log, if entries or the snapshot are damaged. */
@@ -172,6 +192,10 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
         if (lastDamagedBatch == Long.MAX_VALUE) {
             lastDamagedBatch = frame.sequence() - 1;
         }
+        if (frame.sequence() != lastReadBatch + 1) {
+            lastSkippedBatch = frame.sequence() - 1;
+        }
+        lastReadBatch = frame.sequence();
         replay.apply(frame.payload(), isFirst);
         if (isFirst) {
             segments.set(segments.size() - 1, new Segment(first, replay.startIndex()));
@@ -258,10 +282,9 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
         return index;
     }
 
-    /** Returns whether the pledge is up to date and shows that no configuration entry was lost. */
+    /** Returns whether it is certain that no configuration entry was lost. */
     boolean knowsMembers() {
-        return pledge.batch() >= scanner.sequence()
-                && pledge.membersIndex() <= logState().lastIndex();
+        return pledge.membersIndex() <= logState().lastIndex();
     }
 
     /** Returns a description of each damage with its file and offset, including damage to data that is not needed. */

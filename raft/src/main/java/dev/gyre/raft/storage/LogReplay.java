@@ -38,6 +38,7 @@ final class LogReplay<E> {
     private boolean isEndUnknown;
 
     private boolean isMended;
+    private long lastConfigurationIndex;
 
     private record Run<E>(long base, List<Entry<E>> log) {}
 
@@ -130,6 +131,9 @@ final class LogReplay<E> {
             throw new IllegalArgumentException("entry " + entry.index() + " follows entry " + lastIndex());
         }
         log.add(entry);
+        if (entry instanceof Entry.Configuration) {
+            lastConfigurationIndex = entry.index();
+        }
     }
 
     // ---- damage
@@ -223,6 +227,11 @@ final class LogReplay<E> {
             }
         }
         return snapshot.membership();
+    }
+
+    /** Returns an index after which the applied batches have no configuration entry, on either side of any damage. */
+    long membersIndex() {
+        return Math.max(lastConfigurationIndex, snapshot.last().index());
     }
 
     /** Returns the last index before the latest segment, according to its start record. */

@@ -32,6 +32,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -114,6 +115,39 @@ class RaftLogDamageTest {
                 .isInstanceOfSatisfying(
                         StorageException.class, e -> assertThat(e.kind()).isEqualTo(StorageException.Kind.CORRUPT))
                 .hasMessageContainingAll(words);
+    }
+
+    private static void appendDurably(RaftLog<String> log, Entry<String> entry) {
+        var term = Optional.of(new HardState(1, ""));
+        log.write(new Write<>(entry.index(), term, Optional.empty(), Optional.empty(), 0, List.of(entry)));
+        log.sync();
+    }
+
+    /** Only the last batch is corrected, so the content of an earlier one remains unknown. */
+    @ParameterizedTest
+    @CsvSource({"false, true, true", "true, true, false", "false, false, false", "true, false, false"})
+    void membersAreKnownAtEveryStartOnlyIfTheBatchesAfterThePledgeShowNoChange(
+            boolean isConfiguration, boolean isLast, boolean isKnown) {
+        var log = RaftLog.open(disk, LogModel.settings(SEGMENT_BYTES), LogModel.CODEC);
+        appendDurably(log, new Entry.Data<>(1, 1, "a", 1));
+        var pledge = bytes(disk, DurabilityPledgeFile.NAME);
+        appendDurably(
+                log,
+                isConfiguration ? new Entry.Configuration<>(2, 1, LogModel.MEMBERS) : new Entry.Data<>(2, 1, "b", 1));
+        int end = bytes(disk, lastSegment()).length;
+        if (!isLast) {
+            appendDurably(log, new Entry.Data<>(3, 1, "c", 1));
+        }
+        var files = files();
+        files.put(DurabilityPledgeFile.NAME, pledge);
+        get(files, lastSegment())[end - 1] ^= 1;
+        var damaged = with(files);
+
+        for (int start = 1; start <= 2; start++) {
+            var reopened = open(damaged);
+            assertThat(reopened.lacksUpTo().index()).isEqualTo(isLast ? 2 : 3);
+            assertThat(reopened.knowsMembers()).as("at start %d", start).isEqualTo(isKnown);
+        }
     }
 
     @Test
