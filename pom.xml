@@ -543,6 +543,22 @@
       </build>
     </profile>
     <profile>
+      <!-- Lets .ci/run resolve the processor path of the profile "strict". It is not meant for builds. -->
+      <id>checkers</id>
+      <dependencies>
+        <dependency>
+          <groupId>com.google.errorprone</groupId>
+          <artifactId>error_prone_core</artifactId>
+          <version>${errorprone.version}</version>
+        </dependency>
+        <dependency>
+          <groupId>com.uber.nullaway</groupId>
+          <artifactId>nullaway</artifactId>
+          <version>${nullaway.version}</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- The tests that every commit must pass. -->
       <id>ci</id>
       <properties>
