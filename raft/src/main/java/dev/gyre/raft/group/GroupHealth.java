@@ -60,8 +60,8 @@ final class GroupHealth {
                 Part.COMMIT,
                 component,
                 COMMIT_TIMEOUTS * options.settings().timing().electionTimeoutMaxNanos(),
-                seconds -> node + " has a leader, but for " + seconds + " s no entry has been committed before its"
-                        + " request timed out. Check the disks and links of the voters");
+                seconds -> node + " has waited " + seconds + " s for an entry to be committed before its request times"
+                        + " out. Check that the voters are running, and check their disks and links");
         this.deliveries = section.watch(
                 Part.APPLY,
                 component,
