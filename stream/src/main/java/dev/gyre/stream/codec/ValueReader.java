@@ -153,6 +153,11 @@ public final class ValueReader {
         return in.offset();
     }
 
+    /** Returns the number of unread bytes. Each value takes at least one. */
+    public int remaining() {
+        return in.remaining();
+    }
+
     BytesIn bytes() {
         return in;
     }

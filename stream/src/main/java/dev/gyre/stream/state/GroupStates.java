@@ -64,10 +64,17 @@ public final class GroupStates {
         return state;
     }
 
-    /** Rejects a negative count, such as the beginning of a reference to rows on disk where those are not available. */
+    /**
+     * Rejects a count that the remaining input cannot satisfy, and a negative one, such as the beginning of a reference
+     * to rows on disk where those are not available.
+     */
     static long requireCount(long count, ValueReader in) {
         if (count < 0) {
             throw in.malformed("the number of entries is " + count);
+        }
+        if (count > in.remaining()) {
+            throw in.malformed(
+                    "truncated: the number of entries is " + count + ", but only " + in.remaining() + " bytes remain");
         }
         return count;
     }

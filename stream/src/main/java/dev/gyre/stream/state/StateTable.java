@@ -79,7 +79,7 @@ public interface StateTable extends GroupState {
      */
     default StateTable readFrom(ValueReader in) {
         var fromStored = format().fromStored();
-        long count = GroupStates.readLong(in);
+        long count = GroupStates.requireCount(GroupStates.readLong(in), in);
         reserve(Math.clamp(count, 0, MAX_RESERVED));
         StateTable table = this;
         for (long i = 0; i < count; i++) {

@@ -19,11 +19,13 @@ import dev.gyre.stream.exchange.Rescale;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.window.PreAggregatedValue;
 import dev.gyre.stream.worker.WindowRescaleTest;
+import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.Seeds;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +49,8 @@ class JobFrameCodecTest {
     private static List<byte[]> sent() {
         var codec = WindowRescaleTest.codec();
         var byKind = new TreeMap<String, List<byte[]>>();
-        Seeds.of(10, 400).forEach(seed -> {
+        // The frames must stay the same when a seed of the tests that damage them is replayed.
+        for (int seed = 1; seed <= Effort.scale(10, 400); seed++) {
             WindowRescaleTest.run(seed, frame -> {
                 var bytes = codec.encode(frame);
                 var kind = frame instanceof Frame.Channel channel
@@ -59,7 +62,7 @@ class JobFrameCodecTest {
                 }
                 return frame;
             });
-        });
+        }
         assertThat(byKind.keySet())
                 .contains("Batch1", "Epoch1", "Marker1", "End1", "Goodbye1", "HandOverDone", "Partition", "Left");
         assertThat(byKind.keySet().stream().filter(kind -> kind.startsWith("state of")))
@@ -265,24 +268,31 @@ class JobFrameCodecTest {
 
     /** A corrupted or forged length, count or size must not cause an allocation larger than the input justifies. */
     @Test
-    void noForgeryMakesRoomForMoreThanIsThere() {
-        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        var random = new Random(1);
+    void damagedFrameAllocatesNoMoreThanItsSizeJustifies() {
+        Seeds.of(1, 50).forEachRandom(this::checkAllocations);
+    }
+
+    private void checkAllocations(Random random) {
         int refused = 0;
         for (int i = 0; i < 30_000; i++) {
             var bytes = SENT.get(random.nextInt(SENT.size())).clone();
             for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {
                 bytes[random.nextInt(bytes.length)] = (byte) (random.nextBoolean() ? 0xff : random.nextInt(256));
             }
-            long before = threads.getCurrentThreadAllocatedBytes();
-            try {
-                codec.decode(ByteBuffer.wrap(bytes));
-            } catch (IllegalArgumentException e) {
-                refused++;
-            }
-            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(MAX_ROOM_BYTES);
+            refused += isRefused(bytes) ? 1 : 0;
+            assertThat(allocatedBytes(() -> isRefused(bytes)))
+                    .as(() -> "the memory for " + HexFormat.of().formatHex(bytes))
+                    .isLessThan(MAX_ROOM_BYTES);
         }
         assertThat(refused).isGreaterThan(15_000);
+    }
+
+    @Test
+    void stateWithAnImpossibleNumberOfKeysIsRefusedBeforeItIsAllocated() {
+        // Each frame hands over a key group of the operator "number", and ends with the number of its keys.
+        assertThat(refusal(HexFormat.of().parseHex("03020202000106e870")))
+                .contains("the number of entries is 7220, but only 0 bytes remain");
+        assertThat(refusal(HexFormat.of().parseHex("0302020200010601"))).contains("the number of entries is -1");
     }
 
     record Unknown(int number) {}
@@ -322,6 +332,31 @@ class JobFrameCodecTest {
     void recordsInTheLayoutOfRelease1AreRefused() {
         assertThat(refusal(new byte[] {1, 2, 0, 1, 0, 1, 0, 0})).contains("the sender runs an earlier release");
         assertThat(refusal(new byte[] {1, 2, 0, 9, 1, 0, 2, 4})).contains("the sender runs an earlier release");
+    }
+
+    /** Returns what a task allocates in a run that loads or generates no class. */
+    private static long allocatedBytes(Runnable task) {
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        var classes = ManagementFactory.getClassLoadingMXBean();
+        for (int run = 0; run < 100; run++) {
+            long loaded = classes.getTotalLoadedClassCount();
+            long before = threads.getCurrentThreadAllocatedBytes();
+            task.run();
+            long allocated = threads.getCurrentThreadAllocatedBytes() - before;
+            if (classes.getTotalLoadedClassCount() == loaded) {
+                return allocated;
+            }
+        }
+        throw new AssertionError("every run loads a class");
+    }
+
+    private boolean isRefused(byte[] bytes) {
+        try {
+            codec.decode(ByteBuffer.wrap(bytes));
+            return false;
+        } catch (IllegalArgumentException e) {
+            return true;
+        }
     }
 
     private String refusal(byte[] bytes) {
