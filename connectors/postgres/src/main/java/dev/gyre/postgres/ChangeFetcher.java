@@ -42,8 +42,8 @@ record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundT
                 }
                 log.debug("{} cannot be read", capture, e);
                 feed.flush();
+                feed.outage = capture + " cannot be read at the moment: " + e.getMessage();
                 feed.status = ReadStatus.UNREACHABLE;
-                feed.warnings = List.of(capture + " cannot be read at the moment: " + e.getMessage());
                 self.pause(RETRY);
             }
         }
@@ -57,7 +57,7 @@ record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundT
         var slot = new Slot(control, capture);
         var from = feed.position();
         if (from.isStart()) {
-            feed.warnings = List.of();
+            feed.status = ReadStatus.BEHIND;
             if (feed.hasFoundSlot == null) {
                 feed.hasFoundSlot = slot.exists();
             }
@@ -92,6 +92,7 @@ record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundT
             throws SQLException, InterruptedException {
         // The server would silently begin later if another client had just advanced the slot.
         check(slot, feed.position());
+        feed.status = ReadStatus.BEHIND;
         long checkedNanos = System.nanoTime();
         while (!self.isClosed()) {
             boolean isDue = System.nanoTime() - checkedNanos >= CHECK.toNanos();

@@ -75,6 +75,9 @@ final class ChangeReader<T> implements Source.Partition<Change<T>> {
     @Override
     public List<String> partitionWarnings() {
         var warnings = new ArrayList<>(feed.warnings);
+        if (feed.status == ReadStatus.UNREACHABLE) {
+            warnings.add(feed.outage);
+        }
         if (Boolean.TRUE.equals(feed.hasFoundSlot)) {
             warnings.add("loads " + capture + " from the start, although the slot " + capture.slot()
                     + " existed. If an earlier run has lost its state, its output"

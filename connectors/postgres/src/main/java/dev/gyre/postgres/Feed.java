@@ -27,6 +27,9 @@ final class Feed<T> {
     volatile ReadStatus status = ReadStatus.BEHIND;
     volatile List<String> warnings = List.of();
 
+    /** The reason for {@link ReadStatus#UNREACHABLE}. It is set before that status, and is valid while that lasts. */
+    volatile String outage = "";
+
     /** Whether the slot was there before this reader first started. It is null until that is known. */
     volatile @Nullable Boolean hasFoundSlot;
 

@@ -242,6 +242,32 @@ class PostgresSourceTest {
         }
     }
 
+    @Test
+    void warningLastsAsLongAsTheOutage() {
+        try (var holder = loaded()) {
+            database.run("INSERT INTO t VALUES (2, 'b')");
+            assertThat(holder.next(1)).hasSize(1);
+            var position = Optional.of(holder.partition().position());
+            try (var waiting = new Reading<>(database.source(Item.class), position)) {
+                var partition = waiting.partition();
+                waiting.until(() -> partition.statusAfterPoll() == ReadStatus.UNREACHABLE);
+
+                // Each retry reaches the server and checks the slot before it finds that the slot is in use.
+                long end = System.nanoTime() + Duration.ofSeconds(1).toNanos();
+                while (System.nanoTime() - end < 0) {
+                    assertThat(partition.partitionWarnings())
+                            .singleElement()
+                            .asString()
+                            .contains("is active");
+                }
+
+                holder.partition().close();
+                waiting.until(() -> partition.statusAfterPoll() != ReadStatus.UNREACHABLE);
+                assertThat(partition.partitionWarnings()).isEmpty();
+            }
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
         SELECT pg_drop_replication_slot('%s')                                                   | no longer exists
