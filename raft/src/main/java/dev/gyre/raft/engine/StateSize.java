@@ -81,14 +81,23 @@ public final class StateSize extends OutputStream {
         }
     }
 
-    /** Counts the plain ASCII with which the current string continues, if there is one, and returns its length. */
+    /** Counts the text of the current string, if there is one, up to its end or an escape, and returns its length. */
     private int countText(byte[] json, int from, int to) {
+        if (!isInString || isEscaped) {
+            return 0;
+        }
         int at = from;
-        while (isInString && !isEscaped && at < to && json[at] >= 0 && json[at] != '"' && json[at] != '\\') {
-            at++;
+        int nonAsciiBytes = 0;
+        for (; at < to && json[at] != '"' && json[at] != '\\'; at++) {
+            if (json[at] < 0) {
+                nonAsciiBytes++;
+                if ((json[at] & 0xff) >= FIRST_WIDE_BYTE) {
+                    isWide = true;
+                }
+            }
         }
         bytes += at - from;
-        asciiBytes += at - from;
+        asciiBytes += at - from - nonAsciiBytes;
         return at - from;
     }
 

@@ -3,10 +3,12 @@ package dev.gyre.raft.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.json.StateCodec;
+import dev.gyre.testsupport.Seeds;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class StateSizeTest {
@@ -58,5 +60,30 @@ class StateSizeTest {
         assertThat(sizeOf("é" + text, text) - plain).isEqualTo(2);
         assertThat(sizeOf("’" + text, text) - plain).isEqualTo(1003);
         assertThat(sizeOf(text + "’", text) - plain).isEqualTo(1003);
+    }
+
+    @Test
+    void sizeDoesNotDependOnHowTheJsonIsDividedIntoWrites() {
+        var pieces = List.of("x", "text", "é", "ÿ", "Ā", "漢", "😀", "\\\"", "\\\\", "\",\"");
+        Seeds.of(200, 10_000).forEachRandom(random -> {
+            var list = random.ints(random.nextInt(20), 0, pieces.size())
+                    .mapToObj(pieces::get)
+                    .collect(Collectors.joining("", "[\"", "\"]"));
+            var quoted = list.replace("\\", "\\\\").replace("\"", "\\\"");
+            var json = ("{\"a\":{\"b\":" + list + "},\"@shape\":{\"c\":{\"json\":\"" + quoted + "\"}}}")
+                    .getBytes(StandardCharsets.UTF_8);
+            var byByte = new StateSize();
+            for (byte next : json) {
+                byByte.write(next);
+            }
+
+            var inTwoParts = new StateSize();
+            int cut = random.nextInt(json.length);
+            inTwoParts.write(json, 0, cut);
+            inTwoParts.write(json, cut, json.length - cut);
+
+            assertThat(inTwoParts.bytes()).isEqualTo(byByte.bytes());
+            assertThat(inTwoParts.jsonBytes()).isEqualTo(json.length);
+        });
     }
 }
