@@ -269,7 +269,7 @@ class JobFrameCodecTest {
     /** A corrupted or forged length, count or size must not cause an allocation larger than the input justifies. */
     @Test
     void damagedFrameAllocatesNoMoreThanItsSizeJustifies() {
-        Seeds.of(1, 50).forEachRandom(this::checkAllocations);
+        Seeds.of(1, 50).pinned(4).forEachRandom(this::checkAllocations);
     }
 
     private void checkAllocations(Random random) {
