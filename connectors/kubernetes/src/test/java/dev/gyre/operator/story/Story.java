@@ -27,7 +27,8 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Takes a job under load through its life on Kubernetes, as a user would with {@code kubectl}, and checks that its
- * output is exact. The arguments are the folder of the chart, and an empty folder for data and logs.
+ * output is exact. The arguments are the folder of the chart, an empty folder for data and logs, and optionally
+ * {@code --quick}, which omits the longest steps.
  */
 public final class Story {
     /** The name begins with "c", which the id of a node must not. */
@@ -75,11 +76,12 @@ public final class Story {
             failure.printStackTrace();
             System.exit(1);
         });
-        new Story(programs, Path.of(arguments[0]).toAbsolutePath(), folder).run();
+        new Story(programs, Path.of(arguments[0]).toAbsolutePath(), folder)
+                .run(List.of(arguments).contains("--quick"));
         System.exit(0);
     }
 
-    private void run() throws IOException {
+    private void run(boolean isQuick) throws IOException {
         refuseInvalidJobs();
         checkRights();
 
@@ -89,19 +91,21 @@ public final class Story {
         image.archiveClasses();
         awaitReady(3);
         System.out.printf(ROW, "step", "took", "longest pause", "between commits", "recoveries");
-        smoothly("scale from 3 to 6", 0, () -> scale(6));
-        smoothly("scale from 6 to 2", 0, () -> scale(2));
+        if (!isQuick) {
+            smoothly("scale from 3 to 6", 0, () -> scale(6));
+        }
+        smoothly("scale from " + job().getSpec().replicas() + " to 2", 0, () -> scale(2));
         smoothly("autoscale from 2 to 3 under overload", 0, this::autoscale);
         smoothly("savepoint", 0, this::savepoint);
-        patch("{periodicSavepoints: {location: '" + Bucket.URL + "/periodic', intervalSeconds: 5, keep: 2}}");
-        smoothly("refused upgrade, rolled back", 0, this::refusedUpgrade);
-        step("failing upgrade, rolled back", 2, this::failingUpgrade);
-        checkPeriodicSavepoints();
-        checkMonitoring();
+        if (!isQuick) {
+            rollBackDuringPeriodicSavepoints();
+        }
         smoothly("rolling upgrade", 1, this::upgrade);
         step("killed pod", 0, this::killPod);
-        step("deleted StatefulSet, orphaned objects", 0, this::deleteObjects);
-        smoothly("operator killed while scaling from 3 to 4", 0, this::restartOperator);
+        if (!isQuick) {
+            step("deleted StatefulSet, orphaned objects", 0, this::deleteObjects);
+            smoothly("operator killed while scaling from 3 to 4", 0, this::restartOperator);
+        }
         step("S3 down for " + OUTAGE.toSeconds() + " s", 0, this::outage);
         smoothly("suspend and resume", 1, this::suspendAndResume);
         var savepoint =
@@ -222,6 +226,21 @@ public final class Story {
                 .savepoint());
         assertThat(savepoint.state()).as(savepoint.toString()).isEqualTo("Completed");
         assertThat(bucket.objects(requireNonNull(savepoint.location()))).isNotEmptyDirectory();
+    }
+
+    private void rollBackDuringPeriodicSavepoints() throws IOException {
+        patch("{periodicSavepoints: {location: '" + Bucket.URL + "/periodic', intervalSeconds: 5, keep: 2}}");
+        smoothly("refused upgrade, rolled back", 0, this::refusedUpgrade);
+        step("failing upgrade, rolled back", 2, this::failingUpgrade);
+        checkPeriodicSavepoints();
+        checkMonitoring();
+        checkEvents("RolledBack");
+    }
+
+    private void checkEvents(String... reasons) {
+        assertThat(client.v1().events().inNamespace(NAMESPACE).list().getItems())
+                .extracting(Event::getReason)
+                .contains(reasons);
     }
 
     /** Waits until a savepoint has been displaced by later ones, and ends the schedule. */
@@ -346,7 +365,7 @@ public final class Story {
         patch("{suspend: true}");
         awaitStatus("the suspension", status -> holds(status, Statuses.READY, "Suspended"));
         patch("{suspend: false}");
-        awaitReady(4);
+        awaitReady(job().getSpec().replicas());
     }
 
     /** Ends the input, checks the output, deletes the job, and returns the number of records. */
@@ -359,9 +378,7 @@ public final class Story {
         output.checkExact(numbers, List.of("v1", "v2"));
         System.out.printf("%nThe output is exact: %,d records, each once and with the right count.%n", numbers);
 
-        assertThat(client.v1().events().inNamespace(NAMESPACE).list().getItems())
-                .extracting(Event::getReason)
-                .contains("ScalingUp", "ScalingDown", "Autoscaling", "SavepointCompleted", "RolledBack", "Upgrading");
+        checkEvents("ScalingUp", "ScalingDown", "Autoscaling", "SavepointCompleted", "Upgrading");
         cluster.kubectl("delete", "gyrejob", JOB, "--wait=false");
         var kinds = "statefulsets,pods,pvc,secrets,configmaps,services,networkpolicies,pdb";
         await(
