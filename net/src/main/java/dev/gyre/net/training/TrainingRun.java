@@ -126,7 +126,8 @@ public final class TrainingRun<M> {
     }
 
     private static List<List<String>> flagsOfNodes(Path folder) throws IOException {
-        var ports = freePorts();
+        // All ports are chosen together: for port 0, a node could get the port of one that has not started yet.
+        var ports = freePorts(2 * NODES);
         var peers = IntStream.range(0, NODES)
                 .mapToObj(i -> "n" + i + "=" + LOOPBACK + ":" + ports.get(i))
                 .collect(Collectors.joining(","));
@@ -134,17 +135,17 @@ public final class TrainingRun<M> {
                 .mapToObj(i -> List.of(
                         "--node=n" + i,
                         "--listen=" + LOOPBACK + ":" + ports.get(i),
-                        "--http=" + LOOPBACK + ":0",
+                        "--http=" + LOOPBACK + ":" + ports.get(NODES + i),
                         "--peers=" + peers,
                         "--cluster=" + folder.getFileName(),
                         "--data-dir=" + folder))
                 .toList();
     }
 
-    private static List<Integer> freePorts() throws IOException {
+    private static List<Integer> freePorts(int count) throws IOException {
         var sockets = new ArrayList<ServerSocket>();
         try {
-            while (sockets.size() < NODES) {
+            while (sockets.size() < count) {
                 sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
             }
             return sockets.stream().map(ServerSocket::getLocalPort).toList();
