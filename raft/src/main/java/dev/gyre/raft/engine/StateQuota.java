@@ -39,7 +39,7 @@ public final class StateQuota {
     /** One measurement lowers the expected growth by at most this factor, because a short interval proves little. */
     private static final int GROWTH_DECAY = 4;
 
-    /** Measurements that clients cause take at most this share of the node's time. */
+    /** Measurements that clients cause are limited to about this share of the node's time. */
     private static final int TIME_SHARE = 10;
 
     /** A state of this size is measured within a few milliseconds. */
@@ -65,6 +65,7 @@ public final class StateQuota {
     private long growthPerByte = INITIAL_GROWTH_PER_BYTE;
 
     private long restUntilNanos;
+    private long lastMeasuringNanos;
 
     /** Why the last measurement has failed. */
     private volatile Optional<String> defect = Optional.empty();
@@ -225,6 +226,10 @@ public final class StateQuota {
                 .map(failure ->
                         "the state cannot be measured, so its quota is not enforced: " + Attempt.describe(failure));
         measured(defect.isPresent() ? 0 : result.get());
-        restUntilNanos = startNanos + TIME_SHARE * (clockNanos.getAsLong() - startNanos);
+        long endNanos = clockNanos.getAsLong();
+        long measuringNanos = endNanos - startNanos;
+        // One long measurement may be due to a pause of the process, which the rest must not multiply.
+        restUntilNanos = endNanos + (TIME_SHARE - 1) * Math.min(measuringNanos, lastMeasuringNanos);
+        lastMeasuringNanos = measuringNanos;
     }
 }

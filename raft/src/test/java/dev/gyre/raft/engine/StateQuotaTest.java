@@ -1,7 +1,10 @@
 package dev.gyre.raft.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.raft.replicated.Growth;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -50,6 +53,33 @@ class StateQuotaTest {
         }
 
         assertThat(measurements).hasValue(6);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 60_000})
+    void pauseDuringAMeasurementDoesNotDelayTheNextOne(long pauseMillis) {
+        var nowMillis = new AtomicLong();
+        var measuringMillis = new AtomicLong(100);
+        var size = new AtomicLong(90_000_000);
+        var quota = new StateQuota(
+                80_000_000,
+                () -> {
+                    nowMillis.addAndGet(measuringMillis.get());
+                    return size.get();
+                },
+                () -> TimeUnit.MILLISECONDS.toNanos(nowMillis.get()));
+        quota.measure();
+        measuringMillis.addAndGet(pauseMillis);
+        quota.measure();
+        size.set(70_000_000);
+        quota.applied(1, 10);
+
+        nowMillis.addAndGet(899);
+        assertThatThrownBy(() -> quota.admit("put", Growth.POSSIBLE)).hasMessageEndingWith("retry");
+
+        nowMillis.incrementAndGet();
+        quota.admit("put", Growth.POSSIBLE);
+        assertThat(quota.isExceeded()).isFalse();
     }
 
     @Test
