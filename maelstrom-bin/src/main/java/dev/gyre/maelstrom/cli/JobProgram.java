@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.maelstrom.simulate.ClassNames;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.api.CompatibilityReport;
 import java.io.IOException;
@@ -87,21 +88,14 @@ record JobProgram(String name, List<String> arguments) {
         }
     }
 
-    /** Loads a class, whose name may have dots where the binary name of a nested class has dollar signs. */
     private Class<?> load(String className, ClassLoader loader) {
-        var binary = new StringBuilder(className);
-        for (int dot = binary.length(); dot >= 0; dot = binary.lastIndexOf(".")) {
-            if (dot < binary.length()) {
-                binary.setCharAt(dot, '$');
-            }
-            try {
-                return Class.forName(binary.toString(), false, loader);
-            } catch (ClassNotFoundException e) {
-                // The last part that has a dot before it may be a nested class.
-            }
+        try {
+            return ClassNames.load(className, loader);
+        } catch (ClassNotFoundException e) {
+            throw error(
+                    "there is no class " + className + ". Give its fully qualified name, as in com.example.Totals or"
+                            + " com.example.Totals::job, and its jar or class folder with " + UserClassPath.FLAG);
         }
-        throw error("there is no class " + className + ". Give its fully qualified name, as in com.example.Totals or"
-                + " com.example.Totals::job, and its jar or class folder with " + UserClassPath.FLAG);
     }
 
     private Method method(Class<?> type, Optional<String> methodName) {

@@ -40,8 +40,9 @@ public final class UserService {
             throws ClassNotFoundException {
         var service = new UserService(name, arguments);
         try {
-            var program = service.program(Class.forName(name, false, loader));
-            Class.forName(name, true, loader); // report a failing static initializer here
+            var type = ClassNames.load(name, loader);
+            var program = service.program(type);
+            Class.forName(type.getName(), true, loader); // report a failing static initializer here
             return program;
         } catch (LinkageError | TypeNotPresentException | MalformedParameterizedTypeException e) {
             throw service.wrong("cannot be loaded: " + oneLine(e)
@@ -78,7 +79,7 @@ public final class UserService {
 
     private Program<?, ?> program(Class<?> type) {
         if (!Service.class.isAssignableFrom(type)) {
-            throw wrong("is not a Service; the class must implement " + Service.class.getName());
+            throw wrong("is not a Service; the class must implement " + Service.class.getName() + nestedServices(type));
         }
         if (Modifier.isAbstract(type.getModifiers())) {
             throw wrong("is abstract; specify a concrete class");
@@ -92,6 +93,16 @@ public final class UserService {
             throw closed(payloads);
         }
         return program;
+    }
+
+    /** Suggests the services inside a class, because a shell shortens an unquoted {@code Outer$Node} to {@code Outer}. */
+    private static String nestedServices(Class<?> type) {
+        var names = Arrays.stream(type.getDeclaredClasses())
+                .filter(nested -> Service.class.isAssignableFrom(nested) && !Modifier.isAbstract(nested.getModifiers()))
+                .map(nested -> type.getName() + "." + nested.getSimpleName())
+                .sorted()
+                .toList();
+        return names.isEmpty() ? "" : "; its nested services are " + String.join(", ", names);
     }
 
     private Constructor<?> constructor(Class<?> type) {

@@ -36,6 +36,11 @@ class ServiceTest extends CommandLineTest {
     }
 
     @Test
+    void nestedClassMayBeNamedAsInSourceCode() {
+        assertThat(command(simulate("--service SERVICES.Right"))).as(err()).isZero();
+    }
+
+    @Test
     void classOfTheUserIsRun() {
         assertThat(command(simulate("--service SERVICES$Right"))).as(err()).isZero();
         assertThat(out()).contains("3 seeds passed");
@@ -60,6 +65,7 @@ class ServiceTest extends CommandLineTest {
             --service com.example.Nowhere --class-path FOLDER     | FOLDER and the workbench's class path
             --service SERVICES$Right --class-path FOLDER/missing  | missing: no such jar or folder
             --service java.lang.String                            | is not a Service; the class must implement dev.gyre.core.Service
+            --service SERVICES                                    | its nested services are
             --service SERVICES$Base                               | is abstract
             --service SERVICES$Shy                                | no usable constructor; give it a public one that takes a NodeContext
             --service SERVICES$Vague                              | does not declare its message type
