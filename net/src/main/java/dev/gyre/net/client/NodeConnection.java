@@ -165,7 +165,9 @@ final class NodeConnection {
     }
 
     boolean isResponsive() {
-        return hasAnswered && System.nanoTime() - heardNanos < RESPONSIVE_NANOS;
+        // Netty reports a closed channel in a later task. A request sent until then would have an unknown outcome.
+        boolean isOpen = channel != null && channel.isActive();
+        return isOpen && hasAnswered && System.nanoTime() - heardNanos < RESPONSIVE_NANOS;
     }
 
     /** Connects if necessary, and sends a ping. The listener receives the result later. */
