@@ -9,6 +9,7 @@ import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.hosted.HostedStage;
 import dev.gyre.stream.manifest.Manifest;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -147,7 +148,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         var workers =
                 IntStream.range(0, task.getNumberOfParallelSubtasks()).boxed().toList();
         latestCheckpoint = context.getRestoredCheckpointId().orElse(0);
-        long generation = (context.getRestoredCheckpointId().orElse(-1) + 1) * ATTEMPTS + task.getAttemptNumber();
+        int attempt = awaitAllSubtasks("start");
+        long generation = (context.getRestoredCheckpointId().orElse(-1) + 1) * ATTEMPTS + attempt;
         var manifest = new ManifestState(jobStage, context.getOperatorStateStore());
         signatures = new SignatureState(jobStage, context.getOperatorStateStore());
         savepointFlag = new SavepointFlag(context.getOperatorStateStore());
@@ -164,7 +166,23 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
             stage = made;
             restore(made, site, manifest.restored(), context);
             manifest.update();
+            if (!hasLastCheckpoint) {
+                // At its first commit, a writer may discard what earlier generations have prepared. A checkpoint proves
+                // that the other writers no longer need that, but the commit in finish() proves nothing.
+                awaitCommitted();
+                int unused = awaitAllSubtasks("open their sinks");
+            }
         });
+    }
+
+    /** Waits until all subtasks of this stage have taken {@code step}, and returns their common attempt number. */
+    private int awaitAllSubtasks(String step) throws IOException, InterruptedException {
+        var warning = "stage \"" + jobStage.root().name() + "\" waits for its other subtasks to " + step;
+        return new Rendezvous(
+                        jobManager,
+                        jobStage.uid() + "/" + step,
+                        getRuntimeContext().getTaskInfo())
+                .await(() -> warnings.update(List.of(warning), System.nanoTime()));
     }
 
     @Override

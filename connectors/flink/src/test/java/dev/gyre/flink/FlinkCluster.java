@@ -26,6 +26,7 @@ final class FlinkCluster implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final int MACHINES = 2;
     private static final int SLOTS = 2;
+    static final int ALL_SLOTS = MACHINES * SLOTS;
 
     /**
      * The restart limit. When a task manager dies, each disconnected part of a dataflow restarts and is counted
@@ -37,7 +38,10 @@ final class FlinkCluster implements AutoCloseable {
     private int killed;
 
     FlinkCluster() throws Exception {
-        var configuration = new Configuration();
+        this(new Configuration());
+    }
+
+    FlinkCluster(Configuration configuration) throws Exception {
         configuration.set(TaskManagerOptions.MANAGED_MEMORY_SIZE, MemorySize.ofMebiBytes(8));
         List.of(RestOptions.BIND_ADDRESS, JobManagerOptions.BIND_HOST, TaskManagerOptions.BIND_HOST)
                 .forEach(address -> configuration.set(address, "localhost"));

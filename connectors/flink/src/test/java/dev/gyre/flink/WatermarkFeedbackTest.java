@@ -2,26 +2,13 @@ package dev.gyre.flink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.HashMap;
 import java.util.Map;
 import org.apache.flink.api.common.TaskInfoImpl;
-import org.apache.flink.api.common.functions.AggregateFunction;
 import org.apache.flink.runtime.taskexecutor.GlobalAggregateManager;
 import org.junit.jupiter.api.Test;
 
 class WatermarkFeedbackTest {
-    private final GlobalAggregateManager jobManager = new GlobalAggregateManager() {
-        private final Map<String, Object> accumulators = new HashMap<>();
-
-        @Override
-        @SuppressWarnings("unchecked") // as in Flink's job manager
-        public <I, A, O> O updateGlobalAggregate(String name, Object request, AggregateFunction<I, A, O> function) {
-            var before = (A) accumulators.getOrDefault(name, function.createAccumulator());
-            var after = function.add((I) request, before);
-            accumulators.put(name, after);
-            return function.getResult(after);
-        }
-    };
+    private final GlobalAggregateManager jobManager = new LocalAggregates();
 
     private Map<Integer, Long> exchange(int subtask, int attempt, Map<Integer, Long> own) {
         var task = new TaskInfoImpl("stage", 2, subtask, 2, attempt);
