@@ -20,17 +20,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three processes on this machine. */
-@Timeout(120)
+/** Runs the key-value store as three processes on this machine. */
+@Timeout(300)
 class KvServerTest {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    /** Long enough to see that writes go on, with a process down or not. */
+    /** Enough writes to show that the cluster makes progress in a phase. */
     private static final int WRITES_A_PHASE = 100;
 
-    /** The time of a proposal, at whose end what a lost leader was handed was given up once. An election takes 0.3 s, and as much again where votes are split. */
+    /** The timeout of a proposal, which a write to a killed leader must not wait for. An election takes about 0.3 s. */
     private static final Duration LONGEST_WRITE = Duration.ofSeconds(2);
 
+    /** The limit for every wait that includes the start of a JVM. */
     private static final Duration START = Duration.ofMinutes(1);
 
     @TempDir
@@ -80,7 +81,7 @@ class KvServerTest {
         return String.join(",", places.values());
     }
 
-    /** Writes one value after the other, and notes those that were acknowledged. Returns how long the longest has taken. */
+    /** Writes values one at a time, records those that were acknowledged, and returns the longest latency. */
     private Duration write(NetClient<KvMsg> client, String phase) {
         long longestNanos = 0;
         for (int i = 0; i < WRITES_A_PHASE; i++) {
@@ -99,7 +100,7 @@ class KvServerTest {
         return Duration.ofNanos(longestNanos);
     }
 
-    /** Changes a value from what the last one has made of it: refused if one was done twice, or done and said to have failed. */
+    /** Increments a counter by compare-and-set, which fails if an earlier increment was repeated or misreported. */
     private void countOn(NetClient<KvMsg> client) {
         var next = String.valueOf(counted.map(Integer::parseInt).orElse(0) + 1);
         switch (client.call(new KvMsg.Cas("count " + counts, counted, next), PATIENCE)
@@ -107,7 +108,7 @@ class KvServerTest {
             case Outcome.Ok<KvMsg> done -> counted = Optional.of(next);
             case Outcome.Failed<KvMsg>(var error) -> throw new AssertionError(counted + " to " + next, error);
             case Outcome.Unknown<KvMsg> unknown -> {
-                counts++; // it may yet be done: from here on another value counts
+                counts++; // the increment may still be applied, so continue with another key
                 counted = Optional.empty();
             }
         }
@@ -140,6 +141,7 @@ class KvServerTest {
             killLeader(killed);
             start(killed);
             write(client, "it comes back");
+            awaitRejoined(killed); // it is part of the next majority
 
             var stopped = killed.equals("n0") ? "n1" : "n0";
             processes.get(stopped).toHandle().destroy(); // SIGTERM
@@ -154,11 +156,11 @@ class KvServerTest {
                     .filter(node -> !node.equals(killed) && !node.equals(stopped))
                     .findFirst()
                     .orElseThrow();
-            awaitUpToDate(stopped);
+            awaitRejoined(stopped);
             kill(processes.get(third)); // so the majority needs the one that has moved
         }
         assertThat(acknowledged)
-                .hasSizeGreaterThan(4 * WRITES_A_PHASE); // of some nobody knows, as their node has ended
+                .hasSizeGreaterThan(4 * WRITES_A_PHASE); // a write to a node that exits has an unknown outcome
         try (var client = NetClient.to(addresses(), KvMsg.class)) {
             acknowledged.forEach((key, value) -> assertThat(
                             client.ask(new KvMsg.Get(key), PATIENCE).join())
@@ -166,7 +168,7 @@ class KvServerTest {
         }
     }
 
-    /** The client is at a node that hands writes to the leader, and has no word from it when that is killed. */
+    /** Kills the leader while the client is connected to a follower, which forwards its writes. */
     private void killLeader(String leader) throws InterruptedException {
         var others = new TreeMap<>(places);
         others.remove(leader);
@@ -177,8 +179,9 @@ class KvServerTest {
         }
     }
 
-    private void awaitUpToDate(String node) {
+    private void awaitRejoined(String node) {
         try (var one = NetClient.to(places.get(node), Operation.class)) {
+            one.ask(new Operation.Status(), START).join().orThrow();
             Awaitility.await().atMost(PATIENCE).until(() -> !leader(one).isEmpty());
         }
     }
