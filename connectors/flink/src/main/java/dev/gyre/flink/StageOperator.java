@@ -48,9 +48,6 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     /** The interval at which connectors are asked for their lag and their warnings. */
     private static final long MONITOR_MILLIS = 1_000;
 
-    /** The number of restarts between two checkpoints that generation numbers can distinguish. */
-    private static final long ATTEMPTS = 1 << 20;
-
     private final JobStage jobStage;
     private final Job job;
     private final Plan.StagePlan plan;
@@ -149,7 +146,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
                 IntStream.range(0, task.getNumberOfParallelSubtasks()).boxed().toList();
         latestCheckpoint = context.getRestoredCheckpointId().orElse(0);
         int attempt = awaitAllSubtasks("start");
-        long generation = (context.getRestoredCheckpointId().orElse(-1) + 1) * ATTEMPTS + attempt;
+        long generation = Generations.current(jobManager, context.getRestoredCheckpointId(), attempt);
         var manifest = new ManifestState(jobStage, context.getOperatorStateStore());
         signatures = new SignatureState(jobStage, context.getOperatorStateStore());
         savepointFlag = new SavepointFlag(context.getOperatorStateStore());

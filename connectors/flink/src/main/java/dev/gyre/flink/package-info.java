@@ -46,7 +46,7 @@
  * <p><b>Sinks</b> commit when Flink reports a completed checkpoint. Flink's {@code SupportsCommitter} is not used,
  * because it commits in a separate operator, while a {@link dev.gyre.stream.api.Sink.Writer} must itself learn of the
  * commit. A sink cannot ask Flink for a checkpoint, so one that is full pauses the sources until the next; see
- * {@code FullSinks}. The writers of a sink agree on their generation before they open; see {@code Rendezvous}.
+ * {@code FullSinks}. The writers of a sink agree on their generation before they open; see {@code Generations}.
  *
  * <p><b>Functions</b> need not be serializable. Flink ships a {@link dev.gyre.flink.JobDefinition} and a stage number,
  * and each process builds the job from the definition once.

@@ -42,6 +42,10 @@ final class FlinkCluster implements AutoCloseable {
     }
 
     FlinkCluster(Configuration configuration) throws Exception {
+        this(configuration, MiniCluster.HaServices.CONFIGURED);
+    }
+
+    private FlinkCluster(Configuration configuration, MiniCluster.HaServices availability) throws Exception {
         configuration.set(TaskManagerOptions.MANAGED_MEMORY_SIZE, MemorySize.ofMebiBytes(8));
         List.of(RestOptions.BIND_ADDRESS, JobManagerOptions.BIND_HOST, TaskManagerOptions.BIND_HOST)
                 .forEach(address -> configuration.set(address, "localhost"));
@@ -50,8 +54,14 @@ final class FlinkCluster implements AutoCloseable {
                 .setNumTaskManagers(MACHINES)
                 .setNumSlotsPerTaskManager(SLOTS)
                 .withRandomPorts()
+                .setHaServices(availability)
                 .build());
         cluster.start();
+    }
+
+    /** Starts a cluster that supports {@link #failOver}. */
+    static FlinkCluster highlyAvailable() throws Exception {
+        return new FlinkCluster(new Configuration(), MiniCluster.HaServices.WITH_LEADERSHIP_CONTROL);
     }
 
     /**
@@ -135,6 +145,13 @@ final class FlinkCluster implements AutoCloseable {
     void kill() throws Exception {
         cluster.terminateTaskManager(killed++).get();
         cluster.startTaskManager();
+    }
+
+    /** Hands a job to a new job manager, which restores its last checkpoint. */
+    void failOver(JobID job) throws Exception {
+        var leadership = cluster.getHaLeadershipControl().orElseThrow();
+        leadership.revokeJobMasterLeadership(job).get();
+        leadership.grantJobMasterLeadership(job).get();
     }
 
     static void until(BooleanSupplier condition) {

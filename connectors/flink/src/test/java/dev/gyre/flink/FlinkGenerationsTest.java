@@ -123,4 +123,24 @@ class FlinkGenerationsTest {
             assertThat(GENERATIONS).containsOnly(before + 1);
         }
     }
+
+    @Test
+    void generationRisesWithEachJobManagerThatRestoresTheSameCheckpoint() throws Exception {
+        try (var flink = FlinkCluster.highlyAvailable()) {
+            var job = flink.start(FlinkCluster.graph(FlinkGenerationsTest::job, 2));
+            flink.checkpoint(job);
+            assertThat(GENERATIONS).as("generations without restored state").containsOnly(0L);
+
+            for (int failover = 0; failover < 2; failover++) {
+                long before = GENERATIONS.getLast();
+                GENERATIONS.clear();
+
+                flink.failOver(job);
+                FlinkCluster.until(() -> GENERATIONS.size() >= 2);
+
+                assertThat(GENERATIONS).containsOnly(GENERATIONS.getFirst());
+                assertThat(GENERATIONS.getFirst()).isGreaterThan(before);
+            }
+        }
+    }
 }
