@@ -72,8 +72,11 @@ public final class StagedParts implements PartStore {
     private long createdFiles;
     private long committedFiles;
 
-    /** Whether the files of earlier generations are still to be deleted. Only Gyre's own engine says when that is safe. */
-    private boolean hasLeftovers;
+    /** Empty on another engine, which does not say when it is safe to delete the files of earlier generations. */
+    private final Optional<String> clusterId;
+
+    /** Whether the files of earlier generations are still to be deleted. */
+    private boolean hasLeftovers = true;
 
     private record Upload(Draft file, int index, int bytes, long task) {}
 
@@ -84,8 +87,9 @@ public final class StagedParts implements PartStore {
         this.output = output;
         this.sink = environment.name();
         this.context = context;
-        this.writer = output.hiddenPrefix() + context.generation() + "-" + tag + "-";
-        this.hasLeftovers = environment.clusterId().isPresent();
+        this.clusterId = environment.clusterId();
+        var owner = clusterId.map(id -> id + "-" + tag).orElse(tag);
+        this.writer = output.hiddenPrefix() + context.generation() + "-" + owner + "-";
         this.publisher = new StagedPublisher(sink, output);
         // The copy of a job may write elsewhere, and does not answer for the files of its original.
         var restored = context.prepared().stream()
@@ -248,7 +252,7 @@ public final class StagedParts implements PartStore {
         }
         if (hasLeftovers) {
             hasLeftovers = false; // this snapshot has waited until all workers had published the restored files
-            submit(() -> publisher.deleteLeftovers(context.generation()));
+            clusterId.ifPresent(id -> submit(() -> publisher.deleteLeftovers(id, context.generation())));
         }
     }
 

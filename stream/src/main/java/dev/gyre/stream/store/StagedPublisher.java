@@ -147,10 +147,13 @@ record StagedPublisher(String sink, StagedOutput output) {
         });
     }
 
-    /** Deletes the hidden files of the generations before {@code generation}, except for their marks. */
-    void deleteLeftovers(long generation) {
-        var leftover =
-                Pattern.compile(Pattern.quote(output.hiddenPrefix()) + "(\\d{1,18})-.*(\\.chunk|\\.writing|-probe)");
+    /**
+     * Deletes the hidden files of a cluster's generations before {@code generation}, except for their marks. The files of
+     * other clusters stay, because those may resume.
+     */
+    void deleteLeftovers(String clusterId, long generation) {
+        var leftover = Pattern.compile(Pattern.quote(output.hiddenPrefix()) + "(\\d{1,18})-" + Pattern.quote(clusterId)
+                + "-.*(\\.chunk|\\.writing|-probe)");
         for (var file : output.store().list(output.hiddenPrefix(), false)) {
             var match = leftover.matcher(file.name());
             if (match.matches() && Long.parseLong(match.group(1)) < generation) {

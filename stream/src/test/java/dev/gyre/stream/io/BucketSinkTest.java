@@ -134,6 +134,35 @@ class BucketSinkTest {
     }
 
     @Test
+    void jobResumesAfterAnotherHasRunFromItsOlderSavepoint() {
+        try (var original = SinkKit.of(sink)) {
+            original.snapshot();
+            try (var copy = original.copyFromSavepoint(sink)) {
+                original.write(LARGE);
+                original.snapshot();
+                original.snapshot(); // names the stored chunk instead of containing its bytes
+                copy.snapshot();
+            }
+            original.crash();
+        }
+        assertThat(lines(location)).containsExactly(LARGE);
+    }
+
+    @Test
+    void chunkOfAnUncommittedSnapshotIsDeletedAfterARecovery() {
+        try (var kit = SinkKit.of(sink)) {
+            kit.write(LARGE);
+            kit.prepare();
+            await().until(() -> hidden().stream().anyMatch(name -> name.endsWith(".chunk")));
+
+            kit.crash();
+            kit.snapshot();
+
+            await().untilAsserted(() -> assertThat(hidden()).isEmpty());
+        }
+    }
+
+    @Test
     void jobWithoutStateRefusesTheFilesOfAnotherRun() {
         try (var kit = SinkKit.of(sink.foldersBy(line -> line).rollOnEverySnapshot())) {
             kit.write("a");
