@@ -69,7 +69,11 @@ class KvServerTest {
                 peers,
                 "--data-dir",
                 folder.toString());
-        processes.put(node, new ProcessBuilder(command).inheritIO().start());
+        var process = new ProcessBuilder(command)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD) // Surefire uses this JVM's output as its channel
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        processes.put(node, process);
     }
 
     @AfterEach
