@@ -27,7 +27,7 @@ jobs:
         stage: >-
           ${{ fromJSON((github.event_name == 'schedule' || inputs.soak)
             && '["soak 1/6", "soak 2/6", "soak 3/6", "soak 4/6", "soak 5/6", "soak 6/6"]'
-            || '["lint", "test", "outside", "cluster", "kubernetes"]') }}
+            || '["readme", "lint", "test", "outside", "cluster", "kubernetes"]') }}
     # .ci/run installs Debian's packages. Tests create network namespaces, and need their killed processes to be reaped.
     container:
       image: debian:bookworm
@@ -51,7 +51,11 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/run ${{ matrix.stage }}
+      - if: matrix.stage != 'readme'
+        run: .ci/run ${{ matrix.stage }}
+      # The stages install the external programs, so they cannot notice a test that fails without one.
+      - if: matrix.stage == 'readme'
+        run: mvn -B -ntp verify
       - uses: actions/upload-artifact@v4
         if: failure()
         with:

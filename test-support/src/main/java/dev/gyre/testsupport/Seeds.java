@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
+import org.opentest4j.TestAbortedException;
 
 /**
  * The seeds of a randomized test. They start at 1, and the {@link Effort} decides how many there are.
@@ -103,6 +104,7 @@ public final class Seeds {
 
     /**
      * Runs a test for each seed, and stops at the first that fails. A long sweep prints its progress once a minute.
+     * If a seed is skipped, as for a missing {@link Program}, and none fails, the test is skipped.
      *
      * @throws AssertionError if a seed fails; the message has the command that replays it
      */
@@ -130,6 +132,7 @@ public final class Seeds {
                 isReplay() ? new long[] {first} : SeedDivider.shareOf(stream().toArray());
         var next = new AtomicInteger();
         var failures = new ConcurrentSkipListMap<Integer, Throwable>();
+        var skips = new ConcurrentSkipListMap<Integer, RuntimeException>();
         var progress =
                 new SweepProgress(ReplayCommand.runningTest(), seeds.length, System::nanoTime, System.out::println);
         // Seeds are handed out in order, so all that precede a failed one have been started, and run to their end.
@@ -143,13 +146,22 @@ public final class Seeds {
                     run.with(seeds[index]);
                     progress.seedPassed();
                 } catch (Exception | Error failure) {
-                    failures.put(index, failure);
+                    // A catch clause would need JUnit, without which TestSettings loads this class.
+                    if (failure instanceof TestAbortedException skip) {
+                        skips.put(index, skip);
+                    } else {
+                        failures.put(index, failure);
+                    }
                 }
             }
         });
         var earliest = failures.firstEntry();
         if (earliest != null) {
             throw failure(seeds[earliest.getKey()], earliest.getValue());
+        }
+        var skipped = skips.firstEntry();
+        if (skipped != null) {
+            throw skipped.getValue();
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.opentest4j.TestAbortedException;
 
 class SeedsTest {
     @Test
@@ -58,6 +59,24 @@ class SeedsTest {
                 .hasMessageStartingWith("seed 40 failed. Replay it with: mvn test -pl test-support -am"
                         + " -Dtest='SeedsTest#earliestFailureIsReportedWithItsCommand' -Dgyre.seed=40")
                 .hasRootCauseMessage("broken at 40");
+    }
+
+    @Test
+    void failedAssumptionSkipsTheTest() {
+        var missing = new TestAbortedException(Program.POSTGRES.advice());
+
+        assertThatThrownBy(() -> Seeds.select(3, null).forEachInParallel(seed -> {
+                    throw missing;
+                }))
+                .isSameAs(missing);
+    }
+
+    @Test
+    void failedAssumptionDoesNotHideTheFailureOfALaterSeed() {
+        assertThatThrownBy(() -> Seeds.select(3, null).forEach(seed -> {
+                    throw seed == 1 ? new TestAbortedException() : new IllegalStateException();
+                }))
+                .hasMessageStartingWith("seed 2 failed");
     }
 
     @Test
