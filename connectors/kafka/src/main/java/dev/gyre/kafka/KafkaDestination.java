@@ -166,8 +166,9 @@ final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[
         if (writer.equals(name) || !Batches.hasLedger(writer)) {
             return commitOwn(transaction.records(), deadLetters, writer.equals(name) ? transaction.mark() : ownMark);
         }
-        Objects.requireNonNull(other, "the batch has not been taken over")
-                .commit(transaction.records(), deadLetters, transaction.mark());
+        var ledger = Objects.requireNonNull(other, "the batch has not been taken over");
+        ledger.commit(transaction.records(), deadLetters, transaction.mark());
+        ledger.readMark(); // waits until the transaction has reached the group, which cannot be retired before that
         return true;
     }
 
