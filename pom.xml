@@ -88,9 +88,11 @@
     <test.jit.long>-XX:FreqInlineSize=70 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6 -XX:LoopOptsCount=5</test.jit.long>
     <test.jit.short>-XX:TieredStopAtLevel=1</test.jit.short>
     <test.jit>${test.jit.long}</test.jit>
-    <!-- The JUnit tags that a build leaves out; see Slow and Soak in test-support. -->
-    <excludedGroups>slow,soak</excludedGroups>
-    <gyre.effort>1</gyre.effort>
+    <!-- The JUnit tags that a build leaves out; see Slow and ReleaseCheck in test-support. -->
+    <excludedGroups>slow,release-check</excludedGroups>
+    <gyre.effort>smoke</gyre.effort>
+    <!-- The output of each test class goes to a file in target/surefire-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Whether the report at the end of a build accepts skipped tests. -->
     <gyre.maySkip>true</gyre.maySkip>
     <support.java>${java.home}/bin/java</support.java>
@@ -559,25 +561,15 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- The tests that every commit must pass. -->
-      <id>ci</id>
+      <!-- Adds the slow tests, and the seeds that a plain build omits. Every commit must pass these. -->
+      <id>slow</id>
       <properties>
-        <excludedGroups>soak</excludedGroups>
-        <gyre.maySkip>false</gyre.maySkip>
+        <excludedGroups>release-check</excludedGroups>
+        <gyre.effort>1</gyre.effort>
       </properties>
     </profile>
     <profile>
-      <!-- Every test at its full size. -->
-      <id>soak</id>
-      <properties>
-        <excludedGroups/>
-        <gyre.effort>full</gyre.effort>
-        <gyre.maySkip>false</gyre.maySkip>
-        <test.jit.short>${test.jit.long}</test.jit.short>
-      </properties>
-    </profile>
-    <profile>
-      <!-- A test that is named with -Dtest runs whatever its tags, and need not exist in every module that is built. -->
+      <!-- A test that is named with -Dtest runs whatever its tags, prints its output, and need not exist in every module. -->
       <id>named-tests</id>
       <activation>
         <property>
@@ -586,7 +578,19 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <gyre.effort>1</gyre.effort>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Every test at its full size. -->
+      <id>release-check</id>
+      <properties>
+        <excludedGroups/>
+        <gyre.effort>full</gyre.effort>
+        <gyre.maySkip>false</gyre.maySkip>
+        <test.jit.short>${test.jit.long}</test.jit.short>
       </properties>
     </profile>
     <profile>
@@ -724,6 +728,8 @@
             <skip>${maven.test.skip}</skip>
             <executable>${support.java}</executable>
             <arguments>
+              <argument>-XX:TieredStopAtLevel=1</argument>
+              <argument>-XX:+UseSerialGC</argument>
               <argument>-cp</argument>
               <argument>${maven.multiModuleProjectDirectory}/test-support/target/classes</argument>
             </arguments>

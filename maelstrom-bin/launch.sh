@@ -177,8 +177,8 @@ run the build elsewhere: mvn package -DskipTests in $gyre_home/.."
         # Not SIGTERM: a subshell that has just been forked still has our trap, and loses that signal.
         trap 'kill -9 "$reporter" 2>/dev/null; gyre_unlock "$lock"' EXIT
         built=0
-        # Maven exits before the optimizing compiler would pay off.
-        (cd "$gyre_home/.." && MAVEN_OPTS="-XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" \
+        # The progress is read from lines that .mvn/jvm.config omits.
+        (cd "$gyre_home/.." && MAVEN_OPTS="-Dorg.slf4j.simpleLogger.defaultLogLevel=info ${MAVEN_OPTS:-}" \
             mvn -B -ntp package -Dmaven.test.skip=true -pl maelstrom-bin -am) \
             >"$gyre_work/build.log" 2>&1 </dev/null || built=$?
         kill -9 "$reporter" 2>/dev/null

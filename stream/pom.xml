@@ -50,18 +50,4 @@
       <artifactId>gyre-test-support</artifactId>
     </dependency>
   </dependencies>
-
-  <profiles>
-    <profile>
-      <!-- Most of these tests are simulations on one thread, and the rest of the build waits for them. To divide them
-           among JVMs, Surefire loads the test classes in Maven's own JVM, which must therefore be able to read them. -->
-      <id>two-jvms</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <forkCount>2</forkCount>
-      </properties>
-    </profile>
-  </profiles>
 </project>

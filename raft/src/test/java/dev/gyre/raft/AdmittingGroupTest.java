@@ -12,6 +12,7 @@ import dev.gyre.raft.HostMessage.HostPropose;
 import dev.gyre.raft.HostValue.HostPut;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -76,6 +77,7 @@ class AdmittingGroupTest {
     }
 
     @Test
+    @Sweep
     void groupKeepsAllEntriesWhileItsNodesLoseTheirLogsInTurn() {
         SEEDS.forEach(seed -> {
             play(seed, 5, EnumSet.noneOf(FaultKind.class), run -> {
@@ -91,6 +93,7 @@ class AdmittingGroupTest {
     }
 
     @Test
+    @Sweep
     void logsThatAreLostOnABadNetworkAreReplacedToo() {
         SEEDS.forEach(seed -> {
             play(

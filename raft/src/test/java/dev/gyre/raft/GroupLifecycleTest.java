@@ -20,6 +20,7 @@ import dev.gyre.raft.HostValue.HostPut;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -421,6 +422,7 @@ class GroupLifecycleTest {
     }
 
     @Test
+    @Sweep
     void groupsAreAddedStoppedAndDeletedUnderFaults() {
         var counts = new TreeMap<String, Long>();
         SEEDS.forEach(

@@ -17,6 +17,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -128,6 +129,7 @@ class HealthSweepTest {
     }
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void noNodeStaysReadyWithoutServingAndAHealthyMajorityServes() {
         SEEDS.forEach(seed -> simulation(seed % 4 == 0 ? 5 : 3, STALL.plusSeconds(8))
                 .run(seed, run -> {

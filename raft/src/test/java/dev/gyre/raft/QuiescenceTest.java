@@ -11,6 +11,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.HostMessage.HostPropose;
 import dev.gyre.raft.wire.RaftWire;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,6 +151,7 @@ class QuiescenceTest {
     }
 
     @Test
+    @Sweep
     void groupsThatSleepBetweenRequestsAgreeAndServeUnderAllFaults() {
         SEEDS.forEach(seed -> {
             var run = new ServiceRun(seed, ServiceRun.Variant.SPORADIC);

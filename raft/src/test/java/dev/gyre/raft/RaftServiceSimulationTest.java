@@ -2,8 +2,8 @@ package dev.gyre.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -33,6 +33,7 @@ class RaftServiceSimulationTest {
             Map.entry("unknown: this node caught up from a snapshot, which may or may not include it", 0.1));
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void allHostsReceiveTheSameEntriesAndServeAgainOnceFaultsEnd() {
         TreeMap<String, Long> counts = new TreeMap<>();
         SEEDS.forEach(seed -> new ServiceRun(seed).runAndCount(counts));
@@ -43,7 +44,7 @@ class RaftServiceSimulationTest {
     }
 
     @Test
-    @Divided
+    @Sweep(weight = Sweep.DEEP)
     void guaranteesHoldThroughPowerLossesAndFaultsAtTheLeader() {
         Seeds.of(3, 2_000)
                 .pinned(521)
@@ -51,6 +52,7 @@ class RaftServiceSimulationTest {
     }
 
     @Test
+    @Sweep
     void sameSeedTakesTheSameSteps() {
         Seeds.of(1, 20)
                 .forEach(seed -> assertThat(new ServiceRun(seed).run().hash())

@@ -3,6 +3,7 @@ package dev.gyre.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +15,7 @@ class RotTest {
     private static final Seeds SEEDS = Seeds.of(6, 1_000).pinned(304, 3007, 9439);
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void allHostsReceiveTheSameEntriesDespiteBitRot() {
         var counts = new TreeMap<String, Long>();
         SEEDS.forEach(seed -> {

@@ -14,6 +14,7 @@ import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.wire.RaftWire.RaftAppend;
 import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -138,6 +139,7 @@ class SlowWorldTest {
     }
 
     @Test
+    @Sweep
     void slowGroupsElectALeaderAndResendFewEntries() {
         var header = "  sync   link  leader at   rounds  leaders  sent/needed\n";
         var table = new StringBuilder(header);

@@ -3,6 +3,7 @@ package dev.gyre.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
@@ -20,6 +21,7 @@ class ReplicaSweepTest {
     private final Map<String, Integer> exercised = new ConcurrentHashMap<>();
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void guaranteesHoldUnderAllFaultsAndChangesOfMembership() {
         SEEDS.forEachInParallel(
                 seed -> new OfficeRun(seed).run().forEach(situation -> exercised.merge(situation, 1, Integer::sum)));

@@ -7,6 +7,7 @@ import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.metrics.Recommendation;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,7 @@ class AutoscaleSimulationTest {
     }
 
     @Test
+    @Sweep
     void jobSettlesWithinThreeRescalesWhenItsLoadRisesFourfoldAndWhenItFalls() {
         SEEDS.forEachInParallel(seed -> {
             var cluster = new LoadedCluster(

@@ -81,7 +81,7 @@ final class ClusterScript {
                 .chaos(length.plus(STATUS_LEAD))
                 .settle(Duration.ZERO)
                 .run(
-                        Seeds.of(1, 1).first(),
+                        Seeds.fixed(),
                         run -> steps.forEach((at, step) -> {
                             var cluster = new Cluster(run);
                             run.after(at.minus(STATUS_LEAD), cluster::askForStatus);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -26,6 +27,7 @@ class ElasticSimulationTest {
     }
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void outputIsExactWhileNodesComeAndGoAmidAllFaults() {
         var seeds = Seeds.of(3, 5000);
         var counts = sweep(FaultKind.USUAL, seeds);
@@ -41,6 +43,7 @@ class ElasticSimulationTest {
      * of that before the proposal times out, the job's snapshot stalls for longer than a drain waits.
      */
     @Test
+    @Sweep
     void nodesComeAndGoWithoutARecovery() {
         sweep(Set.of(), Seeds.of(1, 250).pinned(30));
     }

@@ -6,6 +6,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,11 +37,13 @@ class InterruptedEventTimeTest {
     record Event(int id, long millis) {}
 
     @Test
+    @Sweep
     void strictLatenessDependsOnlyOnThePartitions() {
         Seeds.of(2, 500).forEachRandom(random -> new Run(random, true).check(folder));
     }
 
     @Test
+    @Sweep
     void interruptionsDoNotChangeWhichRecordsAreLate() {
         Seeds.of(1, 500).forEachRandom(random -> new Run(random, false).check(folder));
     }

@@ -1,8 +1,8 @@
 package dev.gyre.stream;
 
 import dev.gyre.core.simulation.FaultKind;
-import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.EnumSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.junit.jupiter.api.Test;
@@ -10,7 +10,6 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Tests a complete job in simulation; see {@link JobRun}. */
-@Divided
 class JobSimulationTest {
     private static final Logger log = LoggerFactory.getLogger(JobSimulationTest.class);
 
@@ -21,6 +20,7 @@ class JobSimulationTest {
     }
 
     @Test
+    @Sweep
     void outputIsExactWithoutFaults() {
         var none = EnumSet.noneOf(FaultKind.class);
         var seeds = Seeds.of(1, 5);
@@ -30,31 +30,37 @@ class JobSimulationTest {
     }
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void outputIsExactThroughCrashes() {
         sweep(JobRun.Kind.DIRECT, Seeds.of(2, 10_000));
     }
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void outputIsExactOverLinksUnderAllFaults() {
         sweep(JobRun.Kind.LINKED, Seeds.of(4, 10_000).pinned(6776));
     }
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void outputIsExactThroughPowerLossesAndFaultsAtTheLeader() {
         sweep(JobRun.Kind.LINKED.onRaft().withExtraFaults(), Seeds.of(1, 1_000).pinned(279));
     }
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void outputIsExactWhenFramesAreSplit() {
         sweep(JobRun.Kind.IN_PIECES, Seeds.of(1, 10_000));
     }
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void outputIsExactWithSnapshotsThroughRaft() {
         sweep(JobRun.Kind.DIRECT.onRaft(), Seeds.of(1, 10_000).pinned(2095));
     }
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void outputIsExactWithSnapshotsThroughRaftUnderAllFaults() {
         sweep(JobRun.Kind.LINKED.onRaft(), Seeds.of(1, 10_000).pinned(5847));
     }

@@ -17,9 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests complete jobs that run on threads. */
 @Timeout(60)
+@Isolated
 class LocalJobTest {
     /**
      * A source with two partitions of consecutive numbers.

@@ -17,6 +17,7 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -124,6 +125,7 @@ class NewDiskTest {
     }
 
     @Test
+    @Sweep
     void jobRunsOnWithExactTotalsWhileOneDiskAfterTheOtherIsLost() {
         SEEDS.forEach(seed -> {
             play(seed);
@@ -136,6 +138,7 @@ class NewDiskTest {
     }
 
     @Test
+    @Sweep
     void disksAreReplacedOnABadNetworkToo() {
         SEEDS.forEach(seed -> {
             play(seed, FaultKind.LOSS, FaultKind.DUPLICATION, FaultKind.SLOW_LINK, FaultKind.PAUSE);

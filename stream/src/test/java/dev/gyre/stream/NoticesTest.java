@@ -24,11 +24,13 @@ import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** Checks that a job's status reports skipped records and other events that would otherwise go unnoticed. */
 @Timeout(60)
+@Isolated
 class NoticesTest {
     private final Queue<String> out = new ConcurrentLinkedQueue<>();
 

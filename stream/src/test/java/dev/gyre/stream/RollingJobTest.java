@@ -27,6 +27,7 @@ import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -214,6 +215,7 @@ class RollingJobTest {
     }
 
     @Test
+    @Sweep
     void consumerGetsEachRecordOnceThroughKillsAndRescales() {
         Seeds.of(2, 500)
                 .forEach(seed -> assertThat(consumeThroughFaults(folder.resolve("seed " + seed), seed))

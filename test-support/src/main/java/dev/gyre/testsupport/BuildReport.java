@@ -7,6 +7,7 @@ import dev.gyre.testsupport.ClassResult.Failure;
 import dev.gyre.testsupport.ClassResult.Skip;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,7 +17,8 @@ import java.util.TreeMap;
 
 /**
  * The summary that ends a build: its slowest test classes, the tests that it skipped and why, and those that failed.
- * Maven runs this class after the tests of each module, and the last module of the {@link Reactor} prints the report.
+ * Maven runs this class after the tests of each module, to print its counts. The last module of the {@link Reactor}
+ * prints the report.
  *
  * @param results the results of all modules
  * @param settings the settings on the command line
@@ -41,10 +43,17 @@ public record BuildReport(List<ClassResult> results, TestSettings settings) {
         var reactor = Reactor.parse(
                 checkout.resolve("test-support/target/builds/" + start.getEpochSecond()),
                 System.getenv().getOrDefault("REACTOR_PROJECTS", ""));
+        var module = Path.of("").toAbsolutePath();
+        var settings = TestSettings.ofThisBuild();
+        var ofModule = new BuildReport(ClassResult.readAll(module, start), settings);
+        if (ofModule.tests() > 0) {
+            var time = Duration.between(start, Instant.now());
+            System.out.printf(Locale.ROOT, "%d:%02d  %s: %s%n", time.toMinutes(), time.toSecondsPart(), arguments[3], ofModule.counts());
+        }
         if (!reactor.finish(arguments[3])) {
             return;
         }
-        var report = new BuildReport(ClassResult.readAll(checkout, start), TestSettings.ofThisBuild());
+        var report = new BuildReport(ClassResult.readAll(checkout, start), settings);
         boolean maySkip = Boolean.parseBoolean(arguments[2]);
         report.lines(maySkip).forEach(System.out::println);
         if (!report.passes(maySkip)) {
@@ -84,15 +93,18 @@ public record BuildReport(List<ClassResult> results, TestSettings settings) {
                     .limit(TRACE_LINES)
                     .forEach(line -> lines.add("    " + line.substring(0, Math.min(line.length(), TRACE_WIDTH))));
         }
-        int failed = failures().size();
-        int skipped = skips().size();
-        int passed = tests() - failed - skipped;
-        lines.add(passed + " passed, " + failed + " failed, " + skipped + " skipped"
+        lines.add(counts()
                 + (settings.values().isEmpty() ? "" : ", with " + settings));
-        if (!maySkip && skipped > 0) {
+        if (!maySkip && !skips().isEmpty()) {
             lines.add("This build allows no skipped tests. Follow the advice above, or add -Dgyre.maySkip=true.");
         }
         return lines;
+    }
+
+    private String counts() {
+        int failed = failures().size();
+        int skipped = skips().size();
+        return (tests() - failed - skipped) + " passed, " + failed + " failed, " + skipped + " skipped";
     }
 
     private int tests() {

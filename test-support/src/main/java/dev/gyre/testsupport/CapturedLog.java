@@ -7,7 +7,8 @@ import java.util.List;
 
 /**
  * The output of all threads to standard error, and so to the tests' log, from the creation of this object until it is closed.
- * The module's {@code simplelogger.properties} must enable the loggers of interest.
+ * The module's {@code simplelogger.properties} must enable the loggers of interest. Where classes run concurrently, the
+ * test must be {@code @Isolated}.
  */
 public final class CapturedLog implements AutoCloseable {
     private final PrintStream original = System.err;

@@ -29,11 +29,11 @@ public record ClassResult(String name, double seconds, int tests, List<Skip> ski
     /** A test that failed, with the stack trace of its exception. */
     public record Failure(String test, String trace) {}
 
-    /** Reads the results of all modules, except those that an earlier build has left behind. */
-    static List<ClassResult> readAll(Path checkout, Instant buildStart) throws IOException {
+    /** Reads the results of the modules in a folder, except those that an earlier build has left behind. */
+    static List<ClassResult> readAll(Path folder, Instant buildStart) throws IOException {
         var results = new ArrayList<ClassResult>();
         try (var files = Files.find(
-                checkout,
+                folder,
                 REPORT_DEPTH,
                 (file, attributes) ->
                         file.endsWith(Path.of("target", "surefire-reports").resolve(file.getFileName()))

@@ -2,36 +2,35 @@ package dev.gyre.testsupport;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.opentest4j.TestAbortedException;
 
 /**
- * The seeds of a randomized test. They start at 1, and the {@link Effort} decides how many there are.
+ * The seeds of a randomized test, which must be marked as a {@link Sweep}. They start at 1, and the {@link Effort}
+ * decides how many there are.
  *
  * <p>{@code -Dgyre.seed=147} replaces them with one seed, and {@code -Dgyre.seed=1000..2000} with a range that includes
- * both ends.
+ * both ends. A search replaces them anew for each run of the test, so a constant may hold this object, but not its seeds.
  */
 public final class Seeds {
-    static final String PROPERTY = "gyre.seed";
-    private static final Pattern SELECTION = Pattern.compile("(\\d{1,18})(?:\\.\\.(\\d{1,18}))?");
-
-    private final long first;
     private final int count;
-    private final boolean isSelected;
     private final List<Long> pinned;
+    private final boolean runsPinned;
+    private final Supplier<Optional<SeedSelection>> selection;
 
-    private Seeds(long first, int count, boolean isSelected, List<Long> pinned) {
-        this.first = first;
+    private Seeds(int count, List<Long> pinned, boolean runsPinned, Supplier<Optional<SeedSelection>> selection) {
         this.count = count;
-        this.isSelected = isSelected;
         this.pinned = pinned;
+        this.runsPinned = runsPinned;
+        this.selection = selection;
     }
 
     /** The part of a test that runs once for each seed. */
@@ -44,57 +43,53 @@ public final class Seeds {
     /**
      * Returns the seeds of a test.
      *
-     * @param quick the number of seeds in {@code mvn verify}
-     * @param full the number of seeds in the {@code soak} profile
+     * @param quick the number of seeds in CI, of which {@code mvn verify} runs a tenth
+     * @param full the number of seeds in the release check, which must suffice for the test's coverage floors
      */
     public static Seeds of(int quick, int full) {
-        return select(Effort.scale(quick, full), System.getProperty(PROPERTY));
+        return new Seeds(Effort.seeds(quick, full, Effort.setting()), List.of(), !Effort.isSmoke(), () -> {
+            RunningTest.requireSweep();
+            return SeedSelection.current();
+        });
+    }
+
+    /** Returns the seed of a scripted test, which is not a sweep. It is 1 unless {@code -Dgyre.seed} selects another. */
+    public static long fixed() {
+        return SeedSelection.current().map(SeedSelection::first).orElse(1L);
     }
 
     static Seeds select(int count, @Nullable String selection) {
-        if (selection == null) {
-            return new Seeds(1, count, false, List.of());
-        }
-        var range = SELECTION.matcher(selection);
-        if (range.matches()) {
-            long first = Long.parseLong(range.group(1));
-            long last = range.group(2) == null ? first : Long.parseLong(range.group(2));
-            if (first <= last && last - first < Integer.MAX_VALUE) {
-                return new Seeds(first, (int) (last - first + 1), true, List.of());
-            }
-        }
-        throw new IllegalArgumentException("-D" + PROPERTY + " is \"" + selection
-                + "\"; set it to a seed such as 147, or to a rising range such as 1000..2000");
+        var parsed = SeedSelection.parse(selection);
+        return new Seeds(count, List.of(), true, () -> parsed);
     }
 
-    /** Returns these seeds together with some that once failed, which run first at every effort. */
+    /** Returns these seeds together with some that once failed, which run first at every effort but the lowest. */
     public Seeds pinned(long... onceFailed) {
-        return isSelected
-                ? this
-                : new Seeds(
-                        first, count, false, Arrays.stream(onceFailed).boxed().toList());
+        return runsPinned ? new Seeds(count, Arrays.stream(onceFailed).boxed().toList(), true, selection) : this;
     }
 
     /** Returns the first of the consecutive seeds. */
     public long first() {
-        return first;
+        return selection.get().map(SeedSelection::first).orElse(1L);
     }
 
     /** Returns the number of consecutive seeds, which does not include the pinned ones. */
     public int count() {
-        return count;
+        return selection.get().map(SeedSelection::count).orElse(count);
     }
 
     /** Returns whether one seed was selected on the command line, in which case a test may trace or shrink its run. */
     public boolean isReplay() {
-        return isSelected && count == 1;
+        return selection.get().filter(seeds -> seeds.isSingle() && !seeds.isDrawn()).isPresent();
     }
 
     /** Returns the pinned seeds and then the consecutive ones, each once. */
     public LongStream stream() {
-        return LongStream.concat(
-                pinned.stream().mapToLong(Long::longValue),
-                LongStream.range(first, first + count).filter(seed -> !pinned.contains(seed)));
+        return selection.get()
+                .map(seeds -> LongStream.range(seeds.first(), seeds.first() + seeds.count()))
+                .orElseGet(() -> LongStream.concat(
+                        pinned.stream().mapToLong(Long::longValue),
+                        LongStream.rangeClosed(1, count).filter(seed -> !pinned.contains(seed))));
     }
 
     /** Returns the seeds of {@link #stream} as a list. */
@@ -106,7 +101,7 @@ public final class Seeds {
      * Runs a test for each seed, and stops at the first that fails. A long sweep prints its progress once a minute.
      * If a seed is skipped, as for a missing {@link Program}, and none fails, the test is skipped.
      *
-     * @throws AssertionError if a seed fails; the message has the command that replays it
+     * @throws AssertionError if a seed fails or exceeds the {@link SeedLimit}; the message has the command that replays it
      */
     public void forEach(Run run) {
         forEach(run, 1);
@@ -121,35 +116,32 @@ public final class Seeds {
      * Runs a test for each seed, on all processors. Each run stays on one thread. If several seeds fail, the one that
      * {@link #forEach} would have stopped at is reported.
      *
-     * @throws AssertionError if a seed fails; the message has the command that replays it
+     * @throws AssertionError if a seed fails or exceeds the {@link SeedLimit}; the message has the command that replays it
      */
     public void forEachInParallel(Run run) {
         forEach(run, Runtime.getRuntime().availableProcessors());
     }
 
     private void forEach(Run run, int threads) {
-        var seeds =
-                isReplay() ? new long[] {first} : SeedDivider.shareOf(stream().toArray());
+        var seeds = stream().toArray();
         var next = new AtomicInteger();
         var failures = new ConcurrentSkipListMap<Integer, Throwable>();
-        var skips = new ConcurrentSkipListMap<Integer, RuntimeException>();
-        var progress =
-                new SweepProgress(ReplayCommand.runningTest(), seeds.length, System::nanoTime, System.out::println);
+        var skips = new ConcurrentSkipListMap<Integer, TestAbortedException>();
+        var progress = new SweepProgress(RunningTest.name(), seeds.length, System::nanoTime, System.out::println);
         // Seeds are handed out in order, so all that precede a failed one have been started, and run to their end.
-        IntStream.range(0, threads).parallel().forEach(thread -> {
-            while (failures.isEmpty()) {
-                int index = next.getAndIncrement();
-                if (index >= seeds.length) {
-                    return;
-                }
-                try {
-                    run.with(seeds[index]);
-                    progress.seedPassed();
-                } catch (Exception | Error failure) {
-                    // A catch clause would need JUnit, without which TestSettings loads this class.
-                    if (failure instanceof TestAbortedException skip) {
+        IntStream.range(0, Math.min(threads, seeds.length)).parallel().forEach(thread -> {
+            try (var limit = new SeedLimit(SeedLimit.setting())) {
+                while (failures.isEmpty()) {
+                    int index = next.getAndIncrement();
+                    if (index >= seeds.length) {
+                        return;
+                    }
+                    try {
+                        limit.run(() -> run.with(seeds[index]));
+                        progress.seedPassed();
+                    } catch (TestAbortedException skip) {
                         skips.put(index, skip);
-                    } else {
+                    } catch (Throwable failure) {
                         failures.put(index, failure);
                     }
                 }
@@ -165,13 +157,9 @@ public final class Seeds {
         }
     }
 
-    /**
-     * Returns the error to throw when a seed has failed, for a test that does not use {@link #forEach}. Call it on the
-     * thread of the test, whose name it takes from the stack.
-     */
-    public static AssertionError failure(long seed, Throwable cause) {
+    private static AssertionError failure(long seed, Throwable cause) {
         return new AssertionError(
-                "seed " + seed + " failed. Replay it with: " + ReplayCommand.of(seed) + "\n" + cause.getMessage(),
+                "seed " + seed + " failed. Replay it with: " + ReplayCommand.ofRunningTest(seed) + "\n" + cause.getMessage(),
                 cause);
     }
 }

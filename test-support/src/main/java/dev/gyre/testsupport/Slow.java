@@ -7,8 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks a test that is too slow for {@code mvn verify}. It runs in CI, in the {@code soak} profile, and when {@code
- * -Dtest} names it.
+ * Marks a test that is too slow for a plain {@code mvn verify}. It runs with {@code -Pslow}, and so in CI, in the release
+ * check, and when {@code -Dtest} names it.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)

@@ -6,8 +6,8 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
-/** Marks a test that is too slow for CI. It runs in the {@code soak} profile, and when {@code -Dtest} names it. */
+/** Marks a test that is too slow for CI. It runs in the release check, and when {@code -Dtest} names it. */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
-@Tag("soak")
+@Tag("release-check")
 public @interface Soak {}

@@ -15,8 +15,8 @@ public record TestSettings(SortedMap<String, String> values) {
     private static final String MAY_SKIP = "gyre.maySkip";
     private static final List<String> NAMES = List.of(
             Effort.PROPERTY,
-            Seeds.PROPERTY,
-            Part.PROPERTY,
+            SeedSelection.PROPERTY,
+            SeedLimit.PROPERTY,
             MAY_SKIP,
             "gyre.drawings",
             "gyre.secondJvm",
@@ -56,8 +56,8 @@ public record TestSettings(SortedMap<String, String> values) {
             }
         }
         Effort.scale(1, 1, values.getOrDefault(Effort.PROPERTY, "1"));
-        Seeds.select(1, values.get(Seeds.PROPERTY));
-        Part.parse(values.get(Part.PROPERTY));
+        SeedSelection.parse(values.get(SeedSelection.PROPERTY));
+        SeedLimit.parse(values.get(SeedLimit.PROPERTY));
         if (!values.getOrDefault(MAY_SKIP, "true").matches("true|false")) {
             throw new IllegalArgumentException(
                     "-D" + MAY_SKIP + " is \"" + values.get(MAY_SKIP) + "\"; set it to true or false");

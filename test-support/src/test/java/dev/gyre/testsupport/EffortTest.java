@@ -9,9 +9,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class EffortTest {
     @ParameterizedTest
-    @CsvSource({"1, 5", "3, 15", "21, 100", "999999999, 100", "full, 100"})
+    @CsvSource({"smoke, 5", "1, 5", "3, 15", "21, 100", "999999999, 100", "full, 100"})
     void effortMultipliesTheQuickSizeUpToTheFullOne(String effort, int size) {
         assertThat(Effort.scale(5, 100, effort)).isEqualTo(size);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"smoke, 1, 1", "smoke, 10, 1", "smoke, 40, 4", "1, 40, 40"})
+    void smokeRunsATenthOfTheSeedsAndAtLeastOne(String effort, int quick, int seeds) {
+        assertThat(Effort.seeds(quick, 100, effort)).isEqualTo(seeds);
     }
 
     @ParameterizedTest

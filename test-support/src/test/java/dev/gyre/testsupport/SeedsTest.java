@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Properties;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -77,6 +79,26 @@ class SeedsTest {
                     throw seed == 1 ? new TestAbortedException() : new IllegalStateException();
                 }))
                 .hasMessageStartingWith("seed 2 failed");
+    }
+
+    @Test
+    void testThatIsNotMarkedAsASweepIsRefused() {
+        assertThatThrownBy(() -> Seeds.of(1, 1).first())
+                .hasMessageStartingWith("SeedsTest#testThatIsNotMarkedAsASweepIsRefused uses Seeds; mark it");
+    }
+
+    @Test
+    void seedThatHangsFailsWithItsStack() {
+        var properties = (Properties) System.getProperties().clone();
+        System.setProperty(SeedLimit.PROPERTY, "1");
+        try {
+            assertThatThrownBy(() -> Seeds.select(1, "8").forEach(seed -> new CountDownLatch(1).await()))
+                    .hasMessageStartingWith("seed 8 failed")
+                    .hasMessageContaining("has not ended after 1 s")
+                    .hasStackTraceContaining("CountDownLatch.await");
+        } finally {
+            System.setProperties(properties);
+        }
     }
 
     @Test

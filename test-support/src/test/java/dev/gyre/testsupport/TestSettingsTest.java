@@ -22,7 +22,7 @@ class TestSettingsTest {
         "gyre.seeds=147, -Dgyre.seeds is unknown",
         "gyre.seed=abc, a seed such as 147",
         "gyre.effort=ful, or to full",
-        "gyre.part=7/6, such as 2/8",
+        "gyre.seedLimit=1m, number of seconds",
         "gyre.maySkip=yes, true or false"
     })
     void mistakeIsRefusedWithTheRemedy(String setting, String message) {

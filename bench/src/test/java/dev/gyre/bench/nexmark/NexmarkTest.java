@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * input.
  */
 class NexmarkTest {
-    private static final long SEED = Seeds.of(1, 1).first();
+    private static final long SEED = Seeds.fixed();
     private static final long EVENTS = Effort.isFull() ? 30_000 : 6_000;
 
     /** A minute of events, by default. */

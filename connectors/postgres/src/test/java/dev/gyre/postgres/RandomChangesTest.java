@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.api.Change;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ class RandomChangesTest {
             + ") place, unnest('{a,B,c,D}'::text[]) shelf";
 
     @Test
+    @Sweep
     void eachChangeContinuesTheOneBeforeIt() {
         Seeds.of(3, 100).forEachRandom(RandomChangesTest::play);
     }

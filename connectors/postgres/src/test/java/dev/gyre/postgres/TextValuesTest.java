@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TextValuesTest {
     @Test
+    @Sweep
     void timestampsAreThoseThatTheJdkHasPrinted() {
         Seeds.of(300, 100_000).forEachRandom(random -> {
             int step = (int) Math.pow(10, random.nextInt(3, 10));

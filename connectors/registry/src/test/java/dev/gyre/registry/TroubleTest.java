@@ -8,6 +8,7 @@ import com.sun.net.httpserver.HttpServer;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -151,6 +152,7 @@ class TroubleTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Sweep
     void damagedBytesAreOnlyBadRecords(boolean isAvro) {
         var format = isAvro
                 ? registry.avro(Order.class)

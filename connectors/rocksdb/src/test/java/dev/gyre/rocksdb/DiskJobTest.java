@@ -24,6 +24,7 @@ import dev.gyre.stream.query.Query;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.testing.JobKit;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -144,6 +145,7 @@ class DiskJobTest {
     }
 
     @Test
+    @Sweep
     void clusterOnDiskIsExactUnderFaultsAndRescales() throws InterruptedException {
         var simulation = Simulation.<Void, Void>of(Void.class, node -> (event, network) -> {})
                 .seeds(SEEDS.list());

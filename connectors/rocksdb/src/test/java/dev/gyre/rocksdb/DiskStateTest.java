@@ -25,6 +25,7 @@ import dev.gyre.stream.state.StoreLayout;
 import dev.gyre.stream.state.StoreLayout.Column;
 import dev.gyre.stream.state.StoreLayout.Shape;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +105,7 @@ class DiskStateTest {
             run.accept(new Random(seed * 7919), new Worker(CACHE_BYTES[(int) (seed % CACHE_BYTES.length)], undone));
             disks.close();
         });
-        if (!SEEDS.isReplay()) {
+        if (SEEDS.count() >= 8) {
             assertThat(undone).as("checkpoints with an undo range").hasPositiveValue();
         }
     }
@@ -180,6 +181,7 @@ class DiskStateTest {
     }
 
     @Test
+    @Sweep
     void tableBehavesLikeAMapThroughSnapshotsAndRestores() {
         forEachSeed((random, worker) -> {
             var table = worker.lease.backend().newTable();
@@ -224,6 +226,7 @@ class DiskStateTest {
     }
 
     @Test
+    @Sweep
     void storeBehavesLikeTheHeapStoreThroughSnapshotsAndRestores() {
         forEachSeed((random, worker) -> {
             var pair = new StorePair(random, worker.lease.backend().newStore(LAYOUT));

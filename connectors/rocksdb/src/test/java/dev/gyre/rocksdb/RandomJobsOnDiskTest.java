@@ -3,8 +3,8 @@ package dev.gyre.rocksdb;
 import dev.gyre.stream.model.Feature;
 import dev.gyre.stream.model.RandomJobs;
 import dev.gyre.stream.state.DiskState;
-import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -38,12 +38,13 @@ class RandomJobsOnDiskTest {
     }
 
     @Test
-    @Divided
+    @Sweep(weight = Sweep.DEEP)
     void everyOperatorEmitsWhatAPlainComputationGives() {
         Seeds.of(15, 5_000).forEach(seed -> withJobs(jobs -> jobs.compare(seed)));
     }
 
     @Test
+    @Sweep
     void stateIsBoundedIfTheLiveKeysAre() {
         Seeds.of(2, 300).forEach(seed -> withJobs(jobs -> jobs.checkBound(seed)));
     }

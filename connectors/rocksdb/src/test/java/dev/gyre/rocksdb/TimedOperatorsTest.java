@@ -24,6 +24,7 @@ import dev.gyre.stream.window.EventTimeOperator.Settings;
 import dev.gyre.stream.window.IntervalBounds;
 import dev.gyre.stream.window.TtlFunction;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -201,6 +202,7 @@ class TimedOperatorsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Sweep
     void outputItsOrderAndTheNumberOfEntriesAreThoseOfTheHeap(Kind kind) {
         SEEDS.forEach(seed -> {
             var heap = new DrivenOperator(kind.factory, 2, HeapBackend.INSTANCE, TYPES).open();
@@ -219,6 +221,7 @@ class TimedOperatorsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Sweep
     void outputIsExactThroughKillsMovesAndSwitchesOfStorage(Kind kind) {
         var openedFiles = new AtomicInteger();
         SEEDS.forEach(seed -> {

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.testsupport.CollidingKeys;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class SharedJsonFactoryTest {
     @Test
+    @Sweep
     void ordinaryDocumentsAreReadAfterOnesWithCollidingKeys() {
         Seeds.of(10, 200).forEach(seed -> {
             var random = new Random(seed);

@@ -17,8 +17,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The input queued for a slow node, and the output of one step, are limited in bytes. */
+@Isolated
 class SlowNodeTest {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final int LARGE = 10 << 20;

@@ -9,6 +9,7 @@ import dev.gyre.core.codec.DeepStack;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -18,8 +19,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests snapshots with private fields that are too long to be held as strings. */
+@Isolated
 class CarriedJsonTest {
     private static final String LONG_TEXT = "x".repeat(20_000);
     private static final List<String> PIECES = List.of("a", "\"", "\\", "\n", "\0", "é", "漢", "😀", "\ud83d", "/", "}");
@@ -42,6 +45,7 @@ class CarriedJsonTest {
     }
 
     @Test
+    @Sweep
     void fieldOfAnyLengthIsStoredAsOneStringOfJson() {
         Seeds.of(10, 500).forEach(seed -> {
             var random = new SplittableRandom(seed);

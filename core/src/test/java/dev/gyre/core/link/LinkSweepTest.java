@@ -3,6 +3,7 @@ package dev.gyre.core.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import org.junit.jupiter.api.Test;
 
 /** Tests links under all faults of a network; see {@link LinkRun}. */
@@ -10,6 +11,7 @@ class LinkSweepTest {
     private static final Seeds SEEDS = Seeds.of(500, 10_000);
 
     @Test
+    @Sweep
     void everyAcceptedRecordIsDeliveredOnceAndInOrderWhereverConnectionsAreCut() {
         SEEDS.forEachInParallel(LinkRun::check);
     }

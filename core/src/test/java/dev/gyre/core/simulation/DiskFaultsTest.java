@@ -7,6 +7,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.DurableSet.Care;
 import dev.gyre.core.simulation.DurableSet.Msg;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -56,6 +57,7 @@ class DiskFaultsTest {
     }
 
     @Test
+    @Sweep
     void carefulServiceLosesNothingUnderAllUsualFaults() {
         var seeds = Seeds.of(30, 1000);
         cluster(care -> care).sweep(seeds.first(), seeds.count(), DiskFaultsTest::nothingAcknowledgedIsLost);

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** Tests how a simulation reports nodes that throw, exit or never come to rest. */
+@Isolated
 class FailureReportTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 

@@ -9,6 +9,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,6 +53,7 @@ class SimulationTest {
     }
 
     @Test
+    @Sweep
     void rightServiceHoldsUnderEveryFaultThatItIsMadeFor() {
         var seeds = Seeds.of(20, 1000);
         cluster(GossipSet::right).sweep(seeds.first(), seeds.count(), SimulationTest::nothingAcknowledgedIsLost);

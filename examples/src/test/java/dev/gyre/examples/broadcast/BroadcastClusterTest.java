@@ -15,6 +15,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.broadcast.BroadcastNode.Msg;
 import dev.gyre.examples.broadcast.BroadcastNode.Signal;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -92,6 +93,7 @@ final class BroadcastClusterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"star", "tree4", "sqrt"})
+    @Sweep
     void everyElementReachesAllNodesUnderEveryFaultButCrashes(String topology) {
         cluster(9, factory(options("--topology", topology, "--batch-ms", "50")))
                 .latency(Latency.exponential(Duration.ofMillis(100)))

@@ -14,6 +14,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.broadcast.BroadcastNode.Msg;
 import dev.gyre.examples.broadcast.BroadcastNode.Signal;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -51,6 +52,7 @@ final class BroadcastCrashTest {
     }
 
     @Test
+    @Sweep
     void nothingAcknowledgedIsLostThoughNodesCrashAndDisksFail() {
         cluster(node -> new BroadcastNode(node, STAR))
                 .sweep(SEEDS.first(), SEEDS.count(), BroadcastCrashTest::everyNodeHasAllInTheEnd);

@@ -31,6 +31,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.counter.GCounterNode.Msg;
 import dev.gyre.examples.counter.GCounterNode.Signal;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -127,6 +128,7 @@ final class GCounterNodeTest {
     }
 
     @Test
+    @Sweep
     void everythingIsCountedUnderEveryFaultButCrashes() {
         cluster()
                 .faults(FaultKind.WITHOUT_CRASHES)
@@ -134,6 +136,7 @@ final class GCounterNodeTest {
     }
 
     @Test
+    @Sweep
     void everythingIsCountedWhenRequestsAndRepliesAreLostAndComeLate() {
         cluster(0.05, Duration.ofSeconds(30))
                 .latency(Latency.exponential(Duration.ofMillis(150)))
@@ -143,6 +146,7 @@ final class GCounterNodeTest {
 
     /** What crashes take with them are additions that were not acknowledged. */
     @Test
+    @Sweep
     void acknowledgedAdditionsSurviveCrashes() {
         cluster().sweep(SEEDS.first(), SEEDS.count(), run -> {
             var all = new AtomicLong();

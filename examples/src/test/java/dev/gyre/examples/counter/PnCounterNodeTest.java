@@ -24,6 +24,7 @@ import dev.gyre.examples.counter.PnCounterNode.Msg;
 import dev.gyre.examples.counter.PnCounterNode.Signal;
 import dev.gyre.examples.counter.PnCounterNode.Sums;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -112,6 +113,7 @@ final class PnCounterNodeTest {
     }
 
     @Test
+    @Sweep
     void nodesAgreeAfterEveryFaultButCrashes() {
         Simulation.of(Msg.class, PnCounterNode::new)
                 .nodes(5)
@@ -129,6 +131,7 @@ final class PnCounterNodeTest {
     }
 
     @Test
+    @Sweep
     void nodesAgreeThatHardlyEverHearEachOther() {
         var plan = FaultPlan.NONE.with(Duration.ZERO, new Fault.Loss(0.95));
         Simulation.of(Msg.class, PnCounterNode::new)

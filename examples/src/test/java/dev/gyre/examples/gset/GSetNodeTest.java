@@ -22,6 +22,7 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.examples.gset.GSetNode.Msg;
 import dev.gyre.examples.gset.GSetNode.Signal;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -110,6 +111,7 @@ final class GSetNodeTest {
     }
 
     @Test
+    @Sweep
     void nodesAgreeWithinFiveSecondsOfAPartition() {
         var allAlone = new Fault.Partition(
                 IntStream.range(0, 25).mapToObj(i -> List.of("n" + i)).toList());

@@ -9,6 +9,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.Processes;
 import dev.gyre.examples.kafka.KafkaNode.Msg;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -54,6 +55,7 @@ final class KafkaSimulationTest {
     }
 
     @Test
+    @Sweep
     void nothingIsLostDoubledSkippedOrTakenBack() {
         cluster(3).faults(FaultKind.WITHOUT_CRASHES).sweep(SEEDS.first(), SEEDS.count(), KafkaSimulationTest::logsHold);
         cluster(3).faults(FaultKind.WITHOUT_CRASHES).verify(51, KafkaSimulationTest::logsHold);

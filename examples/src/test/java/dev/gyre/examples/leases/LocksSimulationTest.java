@@ -18,6 +18,7 @@ import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.ReplicaService;
 import dev.gyre.replica.ReplicaSpec;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,7 @@ final class LocksSimulationTest {
     }
 
     @Test
+    @Sweep
     void leaseHasOneHolderTokensRiseAndWatchesHaveNoGaps() {
         sweep(ReplicaSpec.of(Locks.class, Locks::new));
     }
@@ -60,6 +62,7 @@ final class LocksSimulationTest {
     }
 
     @Test
+    @Sweep
     void renewalThatDoesNotRestartTheTimerIsCaught() {
         assertThatThrownBy(() -> sweep(ReplicaSpec.of(ForgetfulLocks.class, ForgetfulLocks::new)))
                 .isInstanceOf(SimulationFailure.class)

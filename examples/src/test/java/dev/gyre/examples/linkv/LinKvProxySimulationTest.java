@@ -12,6 +12,7 @@ import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.examples.Processes;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -29,12 +30,14 @@ final class LinKvProxySimulationTest {
     }
 
     @Test
+    @Sweep
     void keysAreLinearizableUnderEveryFault() {
         cluster().sweep(SEEDS.first(), SEEDS.count(), KvScenario::keysAreLinearizableAndServed);
         cluster().verify(51, KvScenario::keysAreLinearizableAndServed);
     }
 
     @Test
+    @Sweep
     void keysAreLinearizableWhenRepliesComeTooLate() {
         cluster()
                 .latency(Latency.exponential(Duration.ofMillis(300)))

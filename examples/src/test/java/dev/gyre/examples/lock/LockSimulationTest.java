@@ -14,6 +14,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.Processes;
 import dev.gyre.examples.lock.LockNode.Msg;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,12 +32,14 @@ final class LockSimulationTest {
     }
 
     @Test
+    @Sweep
     void lockHasOneHolderAtATimeUnderEveryFault() {
         cluster().sweep(SEEDS.first(), SEEDS.count(), LockScenario::oneHolderAtATimeAndServed);
         cluster().verify(51, LockScenario::oneHolderAtATimeAndServed);
     }
 
     @Test
+    @Sweep
     void lockHasOneHolderAtATimeWhenRepliesComeTooLate() {
         cluster()
                 .latency(Latency.exponential(Duration.ofMillis(300)))

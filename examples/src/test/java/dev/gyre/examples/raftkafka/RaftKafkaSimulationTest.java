@@ -12,6 +12,7 @@ import dev.gyre.examples.Processes;
 import dev.gyre.examples.kafka.KafkaScenario;
 import dev.gyre.examples.raftkafka.RaftKafkaNode.Msg;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,7 @@ final class RaftKafkaSimulationTest {
     }
 
     @Test
+    @Sweep
     void nothingIsLostDoubledSkippedOrTakenBack() {
         cluster(3).sweep(SEEDS.first(), SEEDS.count(), RaftKafkaSimulationTest::logsHold);
         cluster(3).verify(41, RaftKafkaSimulationTest::logsHold);
@@ -109,6 +111,7 @@ final class RaftKafkaSimulationTest {
     }
 
     @Test
+    @Sweep
     void pollsAndListsShowWhatWasAnsweredBeforeWhereverTheyAreAsked() {
         cluster(3).sweep(SEEDS.first(), SEEDS.count(), RaftKafkaSimulationTest::nothingAnsweredIsEverMissing);
     }

@@ -6,6 +6,7 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.examples.Processes;
 import dev.gyre.examples.linkv.KvScenario;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -18,12 +19,14 @@ final class RaftKvSimulationTest {
     }
 
     @Test
+    @Sweep
     void keysAreLinearizableUnderEveryFault() {
         cluster().sweep(SEEDS.first(), SEEDS.count(), KvScenario::keysAreLinearizableAndServed);
         cluster().verify(41, KvScenario::keysAreLinearizableAndServed);
     }
 
     @Test
+    @Sweep
     void keysAreLinearizableWhenRepliesComeTooLate() {
         cluster()
                 .latency(Latency.exponential(Duration.ofMillis(100)))

@@ -6,6 +6,7 @@ import dev.gyre.examples.Processes;
 import dev.gyre.examples.lock.LockNode.Msg;
 import dev.gyre.examples.lock.LockScenario;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -18,12 +19,14 @@ final class RaftLockSimulationTest {
     }
 
     @Test
+    @Sweep
     void lockHasOneHolderAtATimeUnderEveryFault() {
         cluster().sweep(SEEDS.first(), SEEDS.count(), LockScenario::oneHolderAtATimeAndServed);
         cluster().verify(41, LockScenario::oneHolderAtATimeAndServed);
     }
 
     @Test
+    @Sweep
     void lockHasOneHolderAtATimeWhenRepliesComeTooLate() {
         cluster()
                 .latency(Latency.exponential(Duration.ofMillis(100)))

@@ -15,6 +15,7 @@ import dev.gyre.examples.rafttxn.RaftTxnNode.Kind;
 import dev.gyre.examples.rafttxn.RaftTxnNode.Msg;
 import dev.gyre.examples.rafttxn.RaftTxnNode.Op;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +93,7 @@ final class RaftTxnSimulationTest {
     }
 
     @Test
+    @Sweep
     void transactionsAreStrictSerializableUnderEveryFault() {
         cluster(3).sweep(SEEDS.first(), SEEDS.count(), RaftTxnSimulationTest::transactionsAreStrictSerializable);
         cluster(3).verify(41, RaftTxnSimulationTest::transactionsAreStrictSerializable);

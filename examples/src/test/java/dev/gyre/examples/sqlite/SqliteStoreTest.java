@@ -26,6 +26,7 @@ import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.ReplicaService;
 import dev.gyre.replica.ReplicaSpec;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -96,6 +97,7 @@ class SqliteStoreTest {
     }
 
     @Test
+    @Sweep
     void countsEachIncrementOnceUnderFaults(@TempDir Path root) throws IOException {
         Seeds.of(3, 50).forEach(seed -> {
             var stores = new TreeMap<String, Observed>();

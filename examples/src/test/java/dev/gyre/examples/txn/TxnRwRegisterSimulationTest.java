@@ -19,6 +19,7 @@ import dev.gyre.examples.txn.TxnRwRegisterNode.Msg;
 import dev.gyre.examples.txn.TxnRwRegisterNode.Op;
 import dev.gyre.examples.txn.TxnRwRegisterNode.Signal;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -110,6 +111,7 @@ final class TxnRwRegisterSimulationTest {
     }
 
     @Test
+    @Sweep
     void replicasAreReadCommittedAndAgreeInTheEnd() {
         cluster()
                 .faults(FaultKind.WITHOUT_CRASHES)
@@ -118,6 +120,7 @@ final class TxnRwRegisterSimulationTest {
     }
 
     @Test
+    @Sweep
     void everyTransactionIsServedWhateverTheNetworkDoes() {
         var network = Set.copyOf(EnumSet.range(FaultKind.PARTITION, FaultKind.DUPLICATION));
         cluster().faults(network).sweep(SEEDS.first(), SEEDS.count(), run -> {

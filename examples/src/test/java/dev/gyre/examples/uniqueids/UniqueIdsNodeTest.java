@@ -16,6 +16,7 @@ import dev.gyre.core.host.StreamCluster;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.examples.uniqueids.UniqueIdsNode.Msg;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.OptionalLong;
@@ -44,6 +45,7 @@ final class UniqueIdsNodeTest {
     }
 
     @Test
+    @Sweep
     void noIdIsThereTwiceUnderEveryFaultAlsoWhenNodesAreStartedAgain() {
         Simulation.of(Msg.class, UniqueIdsNode::new).sweep(SEEDS.first(), SEEDS.count(), run -> {
             var client = run.client();

@@ -21,6 +21,7 @@ import dev.gyre.maelstrom.workload.Topology;
 import dev.gyre.maelstrom.workload.Workload;
 import dev.gyre.maelstrom.workload.Workloads;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,6 +52,7 @@ class StoredHistoryTest {
      */
     @ParameterizedTest
     @MethodSource("workloads")
+    @Sweep
     void readingAHistoryBackGivesTheSameOperationsAndTheSameVerdict(String name) throws Exception {
         Seeds.of(1, 20).forEach(seed -> {
             var workload = Workloads.create(name, SETTINGS).orElseThrow();

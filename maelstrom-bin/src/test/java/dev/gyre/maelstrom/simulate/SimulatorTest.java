@@ -17,6 +17,7 @@ import dev.gyre.maelstrom.workload.Topology;
 import dev.gyre.maelstrom.workload.Workload;
 import dev.gyre.maelstrom.workload.Workloads;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -111,6 +112,7 @@ class SimulatorTest {
 
     @ParameterizedTest(name = "{0}, {1}")
     @MethodSource("nodes")
+    @Sweep(weight = Sweep.DEEP)
     void nodesOfThisProjectHoldOverManySeeds(String workload, String name, List<String> faults, Seeds seeds) {
         var judged = new AtomicInteger();
         seeds.forEachInParallel(seed -> {
@@ -118,7 +120,9 @@ class SimulatorTest {
                 judged.incrementAndGet();
             }
         });
-        assertThat(judged).hasValueGreaterThan(seeds.count() * 9 / 10);
+        if (seeds.count() > 1 || seeds.first() == 1) { // a seed that a search has drawn may have an unknown verdict
+            assertThat(judged).hasValueGreaterThan(seeds.count() * 9 / 10);
+        }
     }
 
     @ParameterizedTest(name = "{1}")

@@ -12,6 +12,7 @@ import dev.gyre.core.link.Sent;
 import dev.gyre.core.link.Stamp;
 import dev.gyre.net.NetSettings;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -169,6 +170,7 @@ class LinksOverSocketsTest {
 
     /** A seed chooses the direction and the byte. */
     @Test
+    @Sweep
     void c12EachRecordArrivesOnceAndInOrderWhereverAConnectionIsCut() {
         var seeds = Seeds.of(20, 100);
         int pairs = Math.min(20, Math.ceilDiv(seeds.count(), 15)); // most of the time is spent waiting to reconnect

@@ -25,6 +25,7 @@ import dev.gyre.core.link.Stamp;
 import dev.gyre.testsupport.CollidingKeys;
 import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
@@ -128,6 +129,7 @@ class SmilePayloadsTest {
     }
 
     @Test
+    @Sweep
     void ordinaryMessagesAreReadAfterOnesWithCollidingKeys() {
         Seeds.of(20, 200).forEach(seed -> {
             var random = new Random(seed);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.simulation.AdminFault;
 import dev.gyre.core.simulation.AdminPlan;
 import dev.gyre.core.simulation.ExtraFaultKind;
-import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +42,7 @@ class AdministrationSweepTest {
     private final SortedMap<String, Integer> exercised = new TreeMap<>();
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void noAcknowledgedWriteIsLostAndEveryMemberRecovers() {
         SEEDS.forEach(seed -> {
             var simulation = StoreSweep.simulation(seed, Store::new);
@@ -64,7 +65,7 @@ class AdministrationSweepTest {
     }
 
     @Test
-    @Divided
+    @Sweep(weight = Sweep.DEEP)
     void guaranteesHoldThroughPowerLossesAndFaultsAtTheLeader() {
         Seeds.of(2, 2_000)
                 .forEachInParallel(seed -> StoreSweep.simulation(seed, Store::new)

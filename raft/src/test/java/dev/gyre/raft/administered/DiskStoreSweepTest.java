@@ -8,6 +8,7 @@ import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.administered.Store.Msg;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -22,6 +23,7 @@ class DiskStoreSweepTest {
     private static final List<Integer> FOUNDERS = List.of(3, 1, 3, 2, 3, 5);
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void noAcknowledgedWriteIsLostOrRepeatedAndEveryMemberRecovers() {
         var restores = new AtomicInteger();
         SEEDS.forEach(seed -> {

@@ -3,6 +3,7 @@ package dev.gyre.raft.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,7 @@ class SimulationTest {
             "ProposalsLost", 0.05));
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void everyRunIsSafeAndServesAgainOnceFaultsEnd() {
         TreeMap<String, Long> counts = new TreeMap<>();
         SEEDS.forEach(seed -> {
@@ -50,6 +52,7 @@ class SimulationTest {
     }
 
     @Test
+    @Sweep
     void sameSeedTakesTheSameSteps() {
         Seeds.of(2, 20).forEach(seed -> assertThat(traceOf(seed)).isEqualTo(traceOf(seed)));
     }

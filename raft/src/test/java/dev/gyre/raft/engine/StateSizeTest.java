@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.json.StateCodec;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,6 +64,7 @@ class StateSizeTest {
     }
 
     @Test
+    @Sweep
     void sizeDoesNotDependOnHowTheJsonIsDividedIntoWrites() {
         var pieces = List.of("x", "text", "é", "ÿ", "Ā", "漢", "😀", "\\\"", "\\\\", "\",\"");
         Seeds.of(200, 10_000).forEachRandom(random -> {

@@ -24,6 +24,7 @@ import dev.gyre.raft.core.Limits;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -316,6 +317,7 @@ class AdminTest {
     }
 
     @Test
+    @Sweep
     void snapshotsAndBackupsThatOverlapWithWritesAreConsistentUnderFaults() {
         var seeds = Seeds.of(1, 50);
         var backups = new AtomicInteger();
@@ -561,6 +563,7 @@ class AdminTest {
     }
 
     @Test
+    @Sweep
     void restoreIsAllOrNothingUnderFaults() {
         var seeds = Seeds.of(3, 100);
         var restores = new AtomicInteger();

@@ -7,6 +7,7 @@ import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,6 +59,7 @@ class CopiedStateTest {
     }
 
     @Test
+    @Sweep
     void simulatorAcceptsAnIndependentCopy() {
         var seeds = Seeds.of(1, 20);
         simulate(false, seeds.first(), seeds.count());

@@ -8,6 +8,7 @@ import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,7 @@ class ReplicatedPageTest {
     }
 
     @Test
+    @Sweep
     void eachAcknowledgedAdditionCountsOnceUnderAllUsualFaults() {
         var seeds = Seeds.of(2, 50);
         Simulation.of(Msg.class, ReplicatedPageTest::replica)

@@ -8,6 +8,7 @@ import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -56,6 +57,7 @@ class ReplicatedStateTest {
     /** A snapshot restores a named comparator. With any other, the node has to keep its log instead. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Sweep
     void orderAndAcknowledgedWritesSurvive(boolean hasNamedOrder) {
         Simulation.of(Msg.class, ReplicatedStateTest::replica)
                 .faults(FaultKind.USUAL)

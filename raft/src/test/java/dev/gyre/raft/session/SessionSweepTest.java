@@ -3,6 +3,7 @@ package dev.gyre.raft.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -11,6 +12,7 @@ class SessionSweepTest {
     private static final Seeds SEEDS = Seeds.of(30, 2_000);
 
     @Test
+    @Sweep
     void modelAndRestoredSessionsAgreeAndEachOutcomeIsCommon() {
         var seen = new TreeMap<String, Integer>();
         SEEDS.forEach(seed ->

@@ -31,6 +31,7 @@ import dev.gyre.raft.session.SessionOutcome.Forgotten;
 import dev.gyre.raft.session.SessionOutcome.Full;
 import dev.gyre.raft.session.SessionOutcome.Repeated;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -188,6 +189,7 @@ class SessionsExamplesTest {
     }
 
     @Test
+    @Sweep
     void retriedRequestsAreAppliedOnceUnderFaults() {
         var seeds = Seeds.of(1, 50);
         counters().faults(FaultKind.USUAL).sweep(seeds.first(), seeds.count(), run -> {

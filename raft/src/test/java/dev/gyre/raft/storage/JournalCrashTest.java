@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -31,6 +32,7 @@ class JournalCrashTest {
     }
 
     @Test
+    @Sweep
     void logsRecoverEverythingUpToTheLastReportedSync() {
         var durable = new AtomicLong();
         SEEDS.forEach(seed -> durable.addAndGet(run(seed)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -30,6 +31,7 @@ class RaftLogCrashTest {
     }
 
     @Test
+    @Sweep
     void logRecoversEverythingUpToTheLastReportedSync() {
         var durable = new AtomicLong();
         SEEDS.forEach(seed -> durable.addAndGet(runSeed(seed)));

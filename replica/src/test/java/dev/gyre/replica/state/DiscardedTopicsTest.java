@@ -3,6 +3,7 @@ package dev.gyre.replica.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,6 +19,7 @@ class DiscardedTopicsTest {
     }
 
     @Test
+    @Sweep
     void lossIsNeverMissed() {
         SEEDS.forEachRandom(random -> {
             var summary = new DiscardedTopics();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.gyre.core.codec.CompactForm;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -15,6 +16,7 @@ class FormsTest {
     private static final byte[] BYTES = {1, 2, 3};
 
     @Test
+    @Sweep
     void damagedMessageIsRefusedOrReadWithinItsOwnSize() {
         var commands = List.<Command>of(new Command.Sent(BYTES), new Command.Withheld(14, "ü\ud800"));
         var answers = List.<Answer>of(

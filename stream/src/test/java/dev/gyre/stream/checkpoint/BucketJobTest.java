@@ -15,8 +15,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests what an operator sees of a simulated cluster whose snapshots are in a bucket. */
+@Isolated
 class BucketJobTest {
     private final BucketWorld world = new BucketWorld(1);
 

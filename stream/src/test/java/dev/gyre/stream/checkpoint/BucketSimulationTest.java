@@ -1,6 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import org.junit.jupiter.api.Test;
 
 /** Tests snapshots in a bucket with seeds; see {@link BucketRun}. */
@@ -8,11 +9,13 @@ class BucketSimulationTest {
     private static final Seeds SEEDS = Seeds.of(2, 500);
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void outputIsExactWhenClustersTakeOverFromEachOther() {
         SEEDS.forEachInParallel(BucketRun::takeovers);
     }
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void outputIsExactWhenSnapshotsMove() {
         SEEDS.forEachInParallel(BucketRun::moves);
     }

@@ -26,8 +26,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the sweep of a complete job, which has committed snapshot 2 and aborted snapshots 1 and 3. */
+@Isolated
 class OrphanSweeperTest {
     private static final String CLUSTER = "00000000000000a1";
     private static final String OF_ANOTHER_CLUSTER = new ClusterIdentity("00000000000000b2", 0).objectName(1, 1, 1, 1);

@@ -10,6 +10,7 @@ import dev.gyre.stream.codec.ValueGenerators.Account;
 import dev.gyre.stream.codec.ValueGenerators.Box;
 import dev.gyre.stream.codec.ValueGenerators.Counter;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.lang.reflect.Array;
 import java.time.Month;
 import java.time.ZoneOffset;
@@ -132,6 +133,7 @@ class SupportedTypesTest {
     }
 
     @Test
+    @Sweep
     void valueIsRestoredWithItsClassOrderAndComparator() {
         forEachValue((value, random) -> {
             var restored = roundTrip(value);
@@ -141,6 +143,7 @@ class SupportedTypesTest {
     }
 
     @Test
+    @Sweep
     void valuesCrossBetweenWorkersInColumns() {
         SEEDS.forEachRandom(random -> {
             var values = new ValueGenerators(random).all();
@@ -158,6 +161,7 @@ class SupportedTypesTest {
     }
 
     @Test
+    @Sweep
     void copyIsEquivalentAndSharesNothingMutable() {
         forEachValue((value, random) -> {
             var before = observe(value);
@@ -221,6 +225,7 @@ class SupportedTypesTest {
     }
 
     @Test
+    @Sweep
     void corruptBytesFailOnlyWithACodecException() {
         int[] refused = {0};
         forEachValue((value, random) -> {

@@ -3,6 +3,7 @@ package dev.gyre.stream.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import org.junit.jupiter.api.Test;
 
 /** Runs {@link ControlSimulation} over many seeds. The replay of a failing seed prints its trace. */
@@ -10,6 +11,7 @@ class ControlSimulationTest {
     private static final Seeds SEEDS = Seeds.of(20, 300);
 
     @Test
+    @Sweep
     void jobHoldsItsInvariantsAndSettlesWhenFaultsEnd() {
         SEEDS.forEach(seed -> {
             var simulation = new ControlSimulation(seed);

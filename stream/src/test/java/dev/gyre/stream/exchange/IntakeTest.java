@@ -3,6 +3,7 @@ package dev.gyre.stream.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -71,6 +72,7 @@ class IntakeTest {
 
     /** See {@link IntakeRun}. */
     @Test
+    @Sweep
     void nothingFollowsTheFinalWatermarkWhicheverSenderIsIdle() {
         Seeds.of(1000, 20_000).forEach(IntakeRun::check);
     }

@@ -18,9 +18,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests the addresses that a server listens on, and that closing it releases its port and threads. */
 @Timeout(60)
+@Isolated
 class ServerLifeTest {
     private static final Duration LONG = Duration.ofSeconds(60);
     private static final String STATUS = "GET /status HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";

@@ -11,6 +11,7 @@ import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.testing.SinkKit;
 import dev.gyre.stream.testing.SourceKit;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -211,6 +212,7 @@ class BucketSinkTest {
 
     @Test
     @Timeout(3600)
+    @Sweep
     void outputIsExactThroughCrashesRescalesAndFailingRequests() {
         Seeds.of(3, 300).forEachRandom(BucketSinkTest::play);
     }

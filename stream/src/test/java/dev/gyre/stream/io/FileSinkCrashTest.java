@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.testing.SinkKit;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,6 +135,7 @@ class FileSinkCrashTest {
     }
 
     @Test
+    @Sweep
     void everyLineAppearsOnceWhereverTheSinkCrashes(@TempDir Path folder) {
         SEEDS.forEach(seed -> {
             int operation = 0;

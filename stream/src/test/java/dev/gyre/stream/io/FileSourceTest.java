@@ -27,10 +27,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** Tests which files are read, formats, origins, and the contract for sources that run unattended. */
+@Isolated
 class FileSourceTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 

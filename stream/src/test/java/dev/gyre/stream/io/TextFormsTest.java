@@ -25,12 +25,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the encodings, line terminators and compression formats that editors and other systems produce. */
+@Isolated
 class TextFormsTest {
     private static final String TEXT = "Größe,Köln\nCafé\n\nlast\n";
     private static final List<String> LINES = List.of("Größe,Köln", "Café", "", "last");

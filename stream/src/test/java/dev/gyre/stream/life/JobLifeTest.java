@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.life.Census.Fate;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -17,6 +18,7 @@ class JobLifeTest {
     private static final int SEEDS_FOR_ALL_CHANGES = 300;
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void countsEachRecordOnceWhateverIsDoneBetween() {
         var census = new Census();
 

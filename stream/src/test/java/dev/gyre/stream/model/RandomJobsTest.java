@@ -3,6 +3,7 @@ package dev.gyre.stream.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.EnumSet;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,6 +15,7 @@ class RandomJobsTest {
     private static final RandomJobs JOBS = RandomJobs.onHeap(EnumSet.allOf(Feature.class));
 
     @Test
+    @Sweep(weight = Sweep.DEEP)
     void everyOperatorEmitsWhatAPlainComputationGives() {
         var interrupted = new TreeSet<String>();
         SEEDS.forEach(seed -> {
@@ -30,11 +32,12 @@ class RandomJobsTest {
     }
 
     @Test
+    @Sweep
     void stateIsBoundedIfTheLiveKeysAre() {
         var seeds = Seeds.of(10, 1_000).pinned(508);
         var entries = new AtomicLong();
         seeds.forEach(seed -> entries.addAndGet(JOBS.checkBound(seed)));
-        if (!seeds.isReplay()) {
+        if (seeds.count() >= 10) {
             assertThat(entries).hasPositiveValue();
         }
     }

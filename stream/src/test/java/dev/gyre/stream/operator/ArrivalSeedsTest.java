@@ -7,6 +7,7 @@ import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.seeded.SeededJob;
 import dev.gyre.stream.seeded.SeededRun;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -74,11 +75,13 @@ class ArrivalSeedsTest {
     }
 
     @Test
+    @Sweep
     void noRecordIsLateAndTheTimesOfEachPartitionIncrease() {
         SeededJob.forEachSeed(ArrivalSeedsTest::check);
     }
 
     @Test
+    @Sweep
     void windowsThatFireWhileIdleFireOnceAndAreNotLateDownstream() {
         SeededJob.forEachSeed(random -> {
             var hours = LongStream.rangeClosed(0, random.nextLong(10)).boxed().toList();

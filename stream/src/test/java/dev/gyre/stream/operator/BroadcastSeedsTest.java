@@ -11,6 +11,7 @@ import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.seeded.SeededJob;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,6 +144,7 @@ class BroadcastSeedsTest {
     }
 
     @Test
+    @Sweep
     void recordsAndTimersSeeTheRulesOfTheirOwnTime() {
         SeededJob.forEachSeed(random -> {
             var rules = rules(random, 0, SECONDS);
@@ -157,6 +159,7 @@ class BroadcastSeedsTest {
     }
 
     @Test
+    @Sweep
     void rulesSurviveAChangeOfTheNumberOfKeyGroups() {
         SeededJob.forEachSeed(random -> {
             var rules = rules(random, 0, SECONDS / 4);
@@ -174,6 +177,7 @@ class BroadcastSeedsTest {
     }
 
     @Test
+    @Sweep
     void recordsWaitForACompleteBroadcast() {
         SeededJob.forEachSeed(random -> {
             var rules = rules(random, 0, SECONDS);
@@ -193,6 +197,7 @@ class BroadcastSeedsTest {
 
     /** What a record sees while updates arrive is not defined, so the job is resumed with probes after its end. */
     @Test
+    @Sweep
     void allWorkersAgreeOnUpdatesWithoutTimestamps() {
         SeededJob.forEachSeed(random -> {
             var rules = rules(random, 0, SECONDS);

@@ -8,6 +8,7 @@ import dev.gyre.stream.exchange.Item;
 import dev.gyre.stream.exchange.Numbers;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -143,6 +144,7 @@ class ExchangeOutletTest {
 
     /** See {@link OutletRun}. */
     @Test
+    @Sweep
     void receiversLearnWatermarksAcrossRescales() {
         Seeds.of(500, 20_000).forEach(OutletRun::check);
     }

@@ -18,6 +18,7 @@ import dev.gyre.stream.process.ProcessDefinition.Input;
 import dev.gyre.stream.process.ProcessDefinition.Late;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,6 +144,7 @@ class ProcessOperatorTest {
     }
 
     @Test
+    @Sweep
     void orderOfRecordsAndTimersDoesNotDependOnWhetherASnapshotHasStoredThem() {
         Seeds.of(30, 1_000).forEachRandom(random -> {
             var times = random.longs(40, 1, 30).boxed().toList();

@@ -15,6 +15,7 @@ import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.api.SubKey;
 import dev.gyre.stream.seeded.SeededJob;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -99,6 +100,7 @@ class ProcessSeedsTest {
     }
 
     @Test
+    @Sweep
     void functionInTimeOrderSeesTheSameHoweverTheInputInterleaves() {
         SeededJob.forEachSeed(random -> {
             var lefts = events(random);
@@ -123,6 +125,7 @@ class ProcessSeedsTest {
     }
 
     @Test
+    @Sweep
     void functionInArrivalOrderGetsEachRecordTimerAndEndOnce() {
         SeededJob.forEachSeed(random -> {
             var lefts = events(random);
@@ -152,6 +155,7 @@ class ProcessSeedsTest {
     }
 
     @Test
+    @Sweep
     void eachRecordIsEitherDeliveredInOrderOrDivertedToTheLateStreamOfItsInput() {
         var diverted = new AtomicInteger();
         SeededJob.forEachSeed(random -> {

@@ -8,6 +8,7 @@ import dev.gyre.stream.state.SlotTable;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.state.ValueFormat;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,7 @@ class WaitingRecordsTest {
     private record Waiting(long time, Object key, int side, int arrival) {}
 
     @Test
+    @Sweep
     void dueRecordsLeaveInTimeOrderWithThoseOfAKeyTogether() {
         Seeds.of(60, 3_000).forEachRandom(random -> {
             var buffer = new WaitingRecords(HeapBackend.INSTANCE);

@@ -3,6 +3,7 @@ package dev.gyre.stream.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,7 @@ class StoreSimulationTest {
             "delete ok", 100.0);
 
     @Test
+    @Sweep
     void storeKeepsEveryCommittedSnapshotAndNoOtherData() {
         TreeMap<String, Long> counts = new TreeMap<>();
         SEEDS.forEach(seed -> {

@@ -8,6 +8,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.seeded.SeededJob;
 import dev.gyre.stream.seeded.SeededRun;
 import dev.gyre.stream.testing.SimulatedCalls;
+import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -119,6 +120,7 @@ class LookupSeedsTest {
     }
 
     @Test
+    @Sweep
     void resultsAndFailuresOfEachKeyComeOnceInOrderAndBeforeTheirWatermark() {
         SeededJob.forEachSeed(random -> {
             var requests = requests(random);
@@ -143,6 +145,7 @@ class LookupSeedsTest {
     }
 
     @Test
+    @Sweep
     void recordsWithoutKeysKeepTheOrderOfTheirPartition() {
         SeededJob.forEachSeed(random -> {
             var requests = requests(random);
@@ -153,6 +156,7 @@ class LookupSeedsTest {
     }
 
     @Test
+    @Sweep
     void idleInputLetsNoWatermarkOvertakeARecord() {
         SeededJob.forEachSeed(random -> {
             var requests = requests(random);

@@ -14,11 +14,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.api.parallel.Resources;
 
 /** Colliding keys are logged a few times rather than for each record, and other keys never. */
 @ResourceLock(Resources.SYSTEM_ERR)
+@Isolated
 class CollisionWarningTest {
     /** Returns the warnings that are logged during an action. */
     private static List<String> warningsDuring(Runnable action) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ class HeapMapTest {
             number -> number % 400 == 399 ? "another class" : (Object) (long) number);
 
     @Test
+    @Sweep
     void behavesLikeATreeMap() {
         Seeds.of(30, 1000).forEachRandom(random -> {
             var keys = KEYS.get(random.nextInt(KEYS.size()));

@@ -11,6 +11,7 @@ import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.state.StoreLayout.Column;
 import dev.gyre.stream.state.StoreLayout.Shape;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -88,6 +89,7 @@ class HeapStoreTest {
     }
 
     @Test
+    @Sweep
     void sectionsReproduceTheStore() {
         var increments = new AtomicInteger();
         Seeds.of(30, 2000).forEachRandom(random -> {

@@ -9,6 +9,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.seeded.SeededJob;
 import dev.gyre.stream.seeded.SeededRun;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,7 @@ class QuietInputTest {
     }
 
     @Test
+    @Sweep
     void orderAfterASilenceGetsThePriceOfItsOwnTime() {
         SEEDS.forEachRandom(random -> {
             var run = start(JOINED, random)
@@ -60,6 +62,7 @@ class QuietInputTest {
     }
 
     @Test
+    @Sweep
     void overtakenChangeIsReportedAndLeavesOtherKeysAlone() {
         var job = new SeededJob(flow -> Reading.collect(
                 Reading.source(flow, "in").aggregate("count", Aggregate.count()).changes()));
@@ -79,6 +82,7 @@ class QuietInputTest {
     }
 
     @Test
+    @Sweep
     void timestampThatTheGuardDistrustsIsNotReleasedByIdleness() {
         SEEDS.forEachRandom(random -> {
             var run = start(JOINED, random)
@@ -109,6 +113,7 @@ class QuietInputTest {
 
     /** The group is empty in between, and the run may be killed or rescaled then. */
     @Test
+    @Sweep
     void rowThatReturnsAfterASilenceIsNotStampedBeforeItsDeletion() {
         var job = new SeededJob(flow -> Reading.collect(Reading.source(flow, "in")
                 .asTable("rows", value -> Optional.of(value).filter(row -> row > 0))
@@ -127,6 +132,7 @@ class QuietInputTest {
     }
 
     @Test
+    @Sweep
     void idlenessClosesNoWindow() {
         var job = windows(Windows.tumbling(Duration.ofSeconds(10)));
         SEEDS.forEachRandom(random -> {
@@ -143,6 +149,7 @@ class QuietInputTest {
     }
 
     @Test
+    @Sweep
     void overtakenRecordMergesTwoSessions() {
         var job = windows(Windows.session(Duration.ofSeconds(3)));
         SEEDS.forEachRandom(random -> {
@@ -163,6 +170,7 @@ class QuietInputTest {
     }
 
     @Test
+    @Sweep
     void laterRunUpdatesTheRowOfAnOpenWindow() {
         var job = windows(Windows.tumbling(Duration.ofMinutes(1)));
         SEEDS.forEachRandom(random -> {
@@ -179,6 +187,7 @@ class QuietInputTest {
 
     /** The watermark that ends a silence reaches the join on the direct path first. */
     @Test
+    @Sweep
     void tableThatIsJoinedWithItsOwnAggregateHasNoLateChangesAfterASilence() {
         var job = new SeededJob(flow -> {
             var rows = Reading.source(flow, "in").asTable("rows");

@@ -12,6 +12,7 @@ import dev.gyre.stream.api.Trigger;
 import dev.gyre.stream.api.WindowUpdate;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.seeded.SeededJob;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -79,6 +80,7 @@ class SequenceSeedsTest {
             "sessions", SequenceSeedsTest::sessions));
 
     @Test
+    @Sweep
     void operatorsEmitTheSameHoweverTheInputInterleaves() {
         SeededJob.forEachSeed(random -> {
             var events = Event.some(random);

@@ -11,6 +11,7 @@ import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.seeded.SeededJob;
 import dev.gyre.stream.seeded.SeededRun;
 import dev.gyre.stream.table.Event.Row;
+import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -166,6 +167,7 @@ class TableSeedsTest {
     }
 
     @Test
+    @Sweep
     void withTimestampsEachTableEmitsExactlyItsDifferenceAtEachTime() {
         SeededJob.forEachSeed(random -> {
             var lefts = Event.some(random);
@@ -198,6 +200,7 @@ class TableSeedsTest {
     }
 
     @Test
+    @Sweep
     void withoutTimestampsTheChangesLeadToTheSameFinalTables() {
         SeededJob.forEachSeed(random -> {
             var inputs = Map.of("left", Event.some(random), "right", Event.some(random));
@@ -213,6 +216,7 @@ class TableSeedsTest {
     }
 
     @Test
+    @Sweep
     void lateRecordsLeadToTheSameFinalTables() {
         SeededJob.forEachSeed(random -> {
             var lefts = withoutTies(Event.some(random));

@@ -23,6 +23,7 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -279,6 +280,7 @@ class ClockAndLookupTest {
     }
 
     @Test
+    @Sweep
     void lookupsBroadcastsAndArrivalTimesAreExactUnderTheUsualFaults() {
         var output = JobKit.<String>of(sink -> Job.named("priced", 8, flow -> priced(flow, sink)))
                 .assertExactlyOnce(Simulation.of(JobMessage.class, node -> (event, network) -> {})

@@ -12,7 +12,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
-import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Effort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,17 +21,16 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class JobKitTest {
-    private static final Seeds SEEDS = Seeds.of(2, 10);
-
     private record Unused() {}
 
     /** Returns a simulation with a few seeds, like the one that a {@code @SimulationTest} receives. */
     private static Simulation<?, ?> simulation() {
         return Simulation.<Unused, Void>of(Unused.class, node -> (event, network) -> {})
-                .seeds(SEEDS.list());
+                .seeds(LongStream.rangeClosed(1, Effort.scale(2, 10)).boxed().toList());
     }
 
     private static <T> JobKit<T> kit(Function<Stream<Long>, Stream<T>> operators) {

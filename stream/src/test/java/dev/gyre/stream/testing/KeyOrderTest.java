@@ -15,6 +15,7 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +63,7 @@ class KeyOrderTest {
     }
 
     @Test
+    @Sweep
     void recordsOfEachKeyAreCommittedOnceAndInOrder() {
         var seeds = SEEDS.list();
         var counts = JobKit.<Keyed<Long, Long>>of(sink -> counting(50 * KEYS, sink))

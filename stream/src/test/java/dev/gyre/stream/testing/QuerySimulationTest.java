@@ -22,6 +22,7 @@ import dev.gyre.stream.query.Query;
 import dev.gyre.stream.query.QueryMessage;
 import dev.gyre.stream.query.QueryResult;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -165,6 +166,7 @@ class QuerySimulationTest {
     }
 
     @Test
+    @Sweep
     void answersAreCommittedAndNeverGoBack() {
         Simulation.<JobMessage, JobNode.Signal>of(JobMessage.class, node -> trial.startNode(node))
                 .latency(Latency.exponential(Duration.ofMillis(2)))

@@ -21,6 +21,7 @@ import dev.gyre.stream.window.PreAggregatedValue;
 import dev.gyre.stream.worker.WindowRescaleTest;
 import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -93,6 +94,7 @@ class JobFrameCodecTest {
     }
 
     @Test
+    @Sweep
     void framesWithAnyValuesSurvive() {
         var any = WindowRescaleTest.codec(RandomValues.TYPES);
         Seeds.of(500, 10_000).forEach(seed -> {
@@ -268,6 +270,7 @@ class JobFrameCodecTest {
 
     /** A corrupted or forged length, count or size must not cause an allocation larger than the input justifies. */
     @Test
+    @Sweep
     void damagedFrameAllocatesNoMoreThanItsSizeJustifies() {
         Seeds.of(1, 50).pinned(4).forEachRandom(this::checkAllocations);
     }

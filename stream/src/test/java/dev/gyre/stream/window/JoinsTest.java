@@ -13,6 +13,7 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.Recorder;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,6 +38,7 @@ class JoinsTest {
     }
 
     @Test
+    @Sweep
     void pairsMatchTheReference() {
         Seeds.of(300, 10_000).forEachRandom(JoinsTest::run);
     }

@@ -13,6 +13,7 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.Recorder;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Timers and state match a naive reference, for random input and through state migrations and restores. */
 class TimedStateOperatorTest {
     @Test
+    @Sweep
     void timersMatchTheReference() {
         Seeds.of(500, 20_000).forEachRandom(TimedStateOperatorTest::run);
     }

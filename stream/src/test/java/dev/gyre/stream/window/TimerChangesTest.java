@@ -14,6 +14,7 @@ import dev.gyre.stream.operator.Recorder;
 import dev.gyre.stream.state.GroupSnapshotOutput;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -95,6 +96,7 @@ class TimerChangesTest {
     }
 
     @Test
+    @Sweep
     void changesAreSmallAndRestoreTheState() {
         Seeds.of(30, 1000).pinned(161).forEachRandom(TimerChangesTest::run);
     }

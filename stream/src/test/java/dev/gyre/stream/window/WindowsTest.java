@@ -18,6 +18,7 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.Recorder;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,6 +30,7 @@ class WindowsTest {
     private static final long LAST = Long.MAX_VALUE - 1;
 
     @Test
+    @Sweep
     void resultsMatchTheReference() {
         Seeds.of(400, 20_000).forEachRandom(WindowsTest::run);
     }

@@ -1,7 +1,7 @@
 package dev.gyre.stream.worker;
 
-import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import org.junit.jupiter.api.Test;
 
 /** Tests the migration of key groups under arbitrary orders of events; see {@link RescaleRun}. */
@@ -9,7 +9,7 @@ class RescaleTest {
     private static final Seeds SEEDS = Seeds.of(40, 20_000);
 
     @Test
-    @Divided
+    @Sweep(weight = Sweep.DEEP)
     void totalsOrderAndTimeSurviveAnyRescale() {
         SEEDS.forEachInParallel(RescaleRun::check);
     }

@@ -19,8 +19,8 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.JobFrameCodec;
-import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,7 +59,7 @@ public class WindowRescaleTest {
     record Event(long key, long time) {}
 
     @Test
-    @Divided
+    @Sweep(weight = Sweep.DEEP)
     void resultsSurviveAnyRescale() {
         var codec = ThreadLocal.withInitial(WindowRescaleTest::codec);
         SEEDS.forEachInParallel(seed -> run(seed, seed % 4 == 0 ? Cluster.asBytes(codec.get()) : frame -> frame));

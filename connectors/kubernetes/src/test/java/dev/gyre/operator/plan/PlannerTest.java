@@ -12,6 +12,7 @@ import dev.gyre.operator.plan.Step.Rescale;
 import dev.gyre.operator.plan.Step.RescaleOnto;
 import dev.gyre.operator.plan.Step.ScalePods;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -203,6 +204,7 @@ class PlannerTest {
 
     /** {@link World} checks each step. */
     @Test
+    @Sweep
     void reachesTheLastSpecSafelyAfterAnyMistakes() {
         Seeds.of(200, 5_000).forEach(seed -> {
             var random = new Random(seed);

@@ -6,8 +6,8 @@ import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.operator.api.JobSpec;
-import dev.gyre.testsupport.Divided;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +32,7 @@ class OperatorSimulationTest {
     private static final JobSpec.Snapshots BUCKET = new JobSpec.Snapshots(MemoryStore.BUCKET + "/a", "good");
 
     @Test
-    @Divided
+    @Sweep(weight = Sweep.DEEP)
     void jobRunsAgainWithExactOutputAfterAnyMistakes() {
         Seeds.of(1, 5_000)
                 .pinned(48, 266, 351, 373, 843, 869, 907, 1372, 1774, 2468)

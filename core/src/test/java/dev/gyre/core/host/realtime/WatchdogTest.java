@@ -12,10 +12,12 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.mockito.invocation.Invocation;
 import org.slf4j.Logger;
 
 /** The test's thread plays the node. */
+@Isolated
 class WatchdogTest {
     private static final String NAME = "watchdog-under-test";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

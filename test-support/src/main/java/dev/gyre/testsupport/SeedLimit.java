@@ -1,0 +1,105 @@
+package dev.gyre.testsupport;
+
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.function.Executable;
+
+/**
+ * The time limit of a seed, which turns a hang into a failure. {@code -Dgyre.seedLimit} sets it in seconds. It does not
+ * apply under a debugger.
+ *
+ * <p>An endless loop cannot be interrupted, so seeds run on a daemon thread, which is abandoned when the limit expires.
+ */
+public final class SeedLimit implements AutoCloseable {
+    /** The name of the system property. */
+    public static final String PROPERTY = "gyre.seedLimit";
+
+    /** Most seeds take less than a second. This allows for a busy machine, and for shrinking a failure. */
+    private static final Duration DEFAULT = Duration.ofMinutes(5);
+
+    private static final boolean IS_DEBUGGED = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .anyMatch(option -> option.startsWith("-agentlib:jdwp") || option.startsWith("-Xrunjdwp"));
+
+    private final Duration limit;
+    private final ExecutorService executor = Executors.newSingleThreadExecutor(SeedThread::new);
+    private volatile Thread thread = Thread.currentThread();
+
+    /** The failure of a seed that has not ended in time. Its stack trace is that of the seed's thread. */
+    public static final class Exceeded extends AssertionError {
+        private static final long serialVersionUID = 1;
+
+        private Exceeded(Duration limit, Thread thread) {
+            super("the seed has not ended after " + limit.toSeconds() + " s. The stack trace shows where it is;"
+                    + " if it is only slow, raise -D" + PROPERTY);
+            setStackTrace(thread.getStackTrace());
+        }
+    }
+
+    private static final class SeedThread extends Thread {
+        SeedThread(Runnable work) {
+            super(work, "seed");
+            setDaemon(true);
+        }
+    }
+
+    SeedLimit(Duration limit) {
+        this.limit = limit;
+    }
+
+    static Duration setting() {
+        return parse(System.getProperty(PROPERTY));
+    }
+
+    static Duration parse(@Nullable String seconds) {
+        if (seconds == null) {
+            return DEFAULT;
+        }
+        if (!seconds.matches("[1-9]\\d{0,8}")) {
+            throw new IllegalArgumentException(
+                    "-D" + PROPERTY + " is \"" + seconds + "\"; set it to a positive whole number of seconds");
+        }
+        return Duration.ofSeconds(Long.parseLong(seconds));
+    }
+
+    /**
+     * Runs a seed, and throws what it throws. If the caller already runs under a limit, only that one applies.
+     *
+     * @throws Exceeded if the seed takes too long, after which this object must not run another
+     */
+    void run(Executable seed) throws Throwable {
+        if (IS_DEBUGGED || Thread.currentThread() instanceof SeedThread) {
+            seed.execute();
+            return;
+        }
+        Optional<Throwable> failure;
+        try {
+            failure = executor.submit(() -> failureOf(seed)).get(limit.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException expired) {
+            throw new Exceeded(limit, thread);
+        }
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    private Optional<Throwable> failureOf(Executable seed) {
+        thread = Thread.currentThread();
+        try {
+            seed.execute();
+            return Optional.empty();
+        } catch (Throwable failure) {
+            return Optional.of(failure);
+        }
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+    }
+}
