@@ -17,6 +17,7 @@ import dev.gyre.raft.replicated.Command;
 import dev.gyre.raft.replicated.Maintenance;
 import dev.gyre.raft.replicated.ReplicatedNode;
 import dev.gyre.raft.replicated.StateMachine;
+import dev.gyre.testsupport.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -144,6 +145,7 @@ class AdminCliTest {
     }
 
     @Test
+    @Slow
     void statusFailsOnlyIfNoNodeAnswers() throws IOException {
         try (var notListening = new Socket()) {
             notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -16,6 +16,7 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Slow;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Groups that are created, used and deleted on real nodes leave nothing behind. */
+@Slow
 class GroupChurnTest {
     private static final int GROUPS = Effort.scale(100, 10_000);
     private static final int AT_A_TIME = 50;

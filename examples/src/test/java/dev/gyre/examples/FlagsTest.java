@@ -17,6 +17,7 @@ import dev.gyre.examples.raftlock.RaftLockNode;
 import dev.gyre.examples.rafttxn.RaftTxnNode;
 import dev.gyre.examples.txn.TxnRwRegisterNode;
 import dev.gyre.examples.uniqueids.UniqueIdsNode;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -104,6 +105,7 @@ final class FlagsTest {
                 LinKvProxyNode.class,
                 LockNode.class
             })
+    @Slow
     void nodeWithAnUnknownFlagEndsBeforeItReadsAnything(Class<?> node) throws IOException, InterruptedException {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var process = new ProcessBuilder(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationFailure;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -147,6 +148,7 @@ class SimulationExtensionTest {
     }
 
     @Test
+    @Slow
     void thoroughTestFailsIfItDiffersInASecondJvm() {
         var inSecondJvm = Map.of(SimulationExtension.SECOND_JVM, "true");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.Event;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.Node;
+import dev.gyre.testsupport.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests, in a process with a small heap, that requests and replies which would not fit together wait for each other. */
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Slow
 class NodeMemoryTest {
     private static final int CLIENTS = 150;
     private static final int LARGE_BYTES = 900_000;

@@ -9,6 +9,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.host.Node;
 import dev.gyre.net.training.TrainingRequests;
+import dev.gyre.testsupport.Slow;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -58,6 +59,7 @@ class TrainingRunTest {
 
     @Test
     @Timeout(120)
+    @Slow
     void aProgramTrainsOnThreeNodesAndLeavesTheRealNodeAlone() throws Exception {
         var temporary = Files.createDirectory(folder.resolve("temporary"));
         var classPath = Stream.of("jdk.module.path", "java.class.path")

@@ -35,6 +35,7 @@ class MutantsTest {
 
     @ParameterizedTest
     @MethodSource("lists")
+    @Slow
     void firstMutantIsFound(MutantList list, @TempDir Path folder, TestReporter reporter) throws Exception {
         try (var runner = MutantRunner.of(list, list.mutants().getFirst(), folder)) {
             if (runner.failingSeed(list.knownSeed(), list.knownSeed()).isEmpty()) {

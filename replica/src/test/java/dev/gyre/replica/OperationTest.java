@@ -13,6 +13,7 @@ import dev.gyre.raft.admin.GroupRequest;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.replica.wire.Command;
 import dev.gyre.replica.wire.Wire;
+import dev.gyre.testsupport.Slow;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -93,6 +94,7 @@ class OperationTest {
     }
 
     @Test
+    @Slow
     void watchEndsWhenItsGroupIsCreatedAnew() {
         try (var cluster = new NetCluster<Bank.Command, Bank.Reply, Bank>(folder, 1);
                 var client =
@@ -117,6 +119,7 @@ class OperationTest {
     }
 
     @Test
+    @Slow
     void groupThatIsMisspeltOrLacksAMajorityIsNamed() {
         try (var cluster = NetCluster.start(folder, BANK)) {
             var node = cluster.get("n0");

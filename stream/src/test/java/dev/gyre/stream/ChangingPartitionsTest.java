@@ -8,6 +8,7 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.TextFiles;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -172,6 +173,7 @@ class ChangingPartitionsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Slow
     void savedPositionOfAnUnlistedPartitionIsKeptIfItsSourceRemembersIt(boolean remembers) throws InterruptedException {
         source.remembers = remembers;
         var program = fromSavepoint();

@@ -19,6 +19,7 @@ import dev.gyre.stream.node.Diagnosis;
 import dev.gyre.stream.routes.JobRoute;
 import dev.gyre.stream.routes.RouteMessage;
 import dev.gyre.stream.routes.RouteReply;
+import dev.gyre.testsupport.Slow;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -194,6 +195,7 @@ class DiagnosisTest {
     }
 
     @Test
+    @Slow
     void snapshotBehindASlowSinkDoesNotTimeOut() {
         Sink<Long> slow = context -> new Sink.Writer<>() {
             private long readyAtNanos;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks, in a JVM with a small heap, that state which fits is left alone and that state which does not is named. */
+@Slow
 class HeapExhaustionTest {
     @TempDir
     Path folder;

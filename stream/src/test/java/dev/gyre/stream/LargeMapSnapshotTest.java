@@ -7,6 +7,7 @@ import dev.gyre.stream.api.MapState;
 import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.ProcessFunction;
 import dev.gyre.stream.api.StateSpec;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the size of the snapshots of a running job in which one key has a large map. */
+@Slow
 class LargeMapSnapshotTest {
     private static final long ENTRIES = 100_000;
     private static final long FILL = -1;

@@ -27,7 +27,7 @@ class LocalJobTest {
      * A source with two partitions of consecutive numbers.
      *
      * @param records the end of the partitions, which may be lowered while they are read
-     * @param progress the approximate position of each partition
+     * @param progress the position that each partition may have reached
      */
     record Numbers(AtomicLong records, Map<String, Long> progress) implements Source<Long> {
         Numbers(long records) {
@@ -35,12 +35,18 @@ class LocalJobTest {
         }
 
         /** Sets the end of the partitions somewhat beyond their current positions, and returns it. */
-        long end() {
+        synchronized long end() {
             long furthest =
                     progress.values().stream().mapToLong(Long::longValue).max().orElse(0);
-            long end = (furthest / 100 + 200_000) * 100;
+            long end = (furthest / 100 + 1_000) * 100;
             records.set(end);
             return end;
+        }
+
+        /** Returns the end of the partitions, which from now on cannot be lowered below {@code position}. */
+        private synchronized long reserve(String partition, long position) {
+            progress.merge(partition, position, Math::max);
+            return records.get();
         }
 
         @Override
@@ -55,12 +61,11 @@ class LocalJobTest {
 
                 @Override
                 public Polled poll(Output<Long> out, int max) {
-                    long end = records.get();
+                    long end = reserve(name, next + 2L * max);
                     for (int i = 0; i < max && next < end; i++) {
                         out.emit(next);
                         next += 2;
                     }
-                    progress.put(name, next);
                     return next < end ? Polled.MORE : Polled.FINISHED;
                 }
 

@@ -27,6 +27,7 @@ import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -113,6 +114,7 @@ class RollingJobTest {
     }
 
     @Test
+    @Slow
     void hourWithASnapshotEachSecondLeavesAFileForEachTenMinutes() throws IOException {
         var sink = UnsyncedFiles.<Long>lines(folder).rollAfter(Duration.ofMinutes(10));
         var second = Duration.ofSeconds(1);

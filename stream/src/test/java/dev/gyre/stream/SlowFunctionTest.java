@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.Slow;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
@@ -47,6 +48,7 @@ class SlowFunctionTest {
      * thousand.
      */
     @Test
+    @Slow
     void snapshotsAndRescalesWaitForFewRecords() throws Exception {
         var job = Job.named(
                 "slow",

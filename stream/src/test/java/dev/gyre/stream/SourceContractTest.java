@@ -16,6 +16,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobControl;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -321,6 +322,7 @@ class SourceContractTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 500, 501})
+    @Slow
     void onlyPartitionsAfterTheFirstListingAreOpenedAsDiscovered(int first) {
         source.startsAtEnd = true;
         LongStream.range(0, first).forEach(i -> source.append("old-" + i, 0L));

@@ -1,5 +1,6 @@
 package dev.gyre.stream;
 
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,6 +38,7 @@ class StreamMutantsTest {
 
     @ParameterizedTest
     @FieldSource("OF_WORKERS")
+    @Slow
     void firstMutantIsDetectedInWorkers(MutantList mutants, @TempDir Path folder) throws Exception {
         mutants.assertFirstIsDetected(folder);
     }

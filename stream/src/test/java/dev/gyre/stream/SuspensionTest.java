@@ -10,6 +10,7 @@ import dev.gyre.stream.io.FileSink;
 import dev.gyre.stream.io.OutputFormat;
 import dev.gyre.stream.snapshot.MemoryBuckets;
 import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.testsupport.Slow;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,7 @@ class SuspensionTest {
     }
 
     @Test
+    @Slow
     void answerWaitsForTheOutputWhileTheStatusSaysWhy() throws InterruptedException {
         try (var running = start()) {
             buckets.refuse(request -> true);

@@ -8,12 +8,13 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Marks a test that starts external programs. The test is skipped if one of them is not installed. The build lists
- * skipped tests at its end, and fails in CI if there are any.
+ * Marks a test that starts external programs. It counts as {@link Slow}, and is skipped if one of them is not installed.
+ * The build lists skipped tests at its end, and fails in CI if there are any.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Inherited
+@Slow
 @ExtendWith(ProgramCondition.class)
 public @interface Needs {
     /** Returns the programs that the test needs. */

@@ -9,6 +9,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Starts changed programs from a Flink savepoint, which was taken after half of the input. */
+@Slow
 class FlinkChangesTest {
     private static final String GATE = "changes";
     private static final int RECORDS = 100;

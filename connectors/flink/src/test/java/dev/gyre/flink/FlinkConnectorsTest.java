@@ -15,6 +15,7 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.TextFiles;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what sources and sinks can rely on when their job runs on Flink. */
+@Slow
 class FlinkConnectorsTest {
     /** What the sources and sinks of the current test have observed. */
     private static final Queue<String> EVENTS = new ConcurrentLinkedQueue<>();

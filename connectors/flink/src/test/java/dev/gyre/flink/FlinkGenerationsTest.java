@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the guarantees that allow a sink's writer to discard the output of earlier generations at its first commit. */
+@Slow
 class FlinkGenerationsTest {
     private static final String GATE = "generations";
 

@@ -7,6 +7,7 @@ import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.TextFiles;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares jobs on a Flink cluster in this JVM with the same jobs on {@link LocalJob}. */
+@Slow
 class FlinkJobsTest {
     private static final int PARALLELISM = 3;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.io.FileSink;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a job that returns to an older savepoint, while its output folder has the unpublished files of a later run. */
+@Slow
 class FlinkRewindTest {
     private static final int RECORDS = GatedSource.PARTITIONS * GatedSource.FEW;
 

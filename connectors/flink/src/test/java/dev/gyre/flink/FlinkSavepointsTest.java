@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Slow
 class FlinkSavepointsTest {
     private static final String GATE = "a million keys";
     private static final int KEYS = 999_999;
@@ -119,7 +120,6 @@ class FlinkSavepointsTest {
     }
 
     @Test
-    @Slow
     void aSuspendedJobGoesOnInFlinkWithAMillionKeys() throws Exception {
         var saved = suspended(FlinkSavepointsTest::counts, GATE, RECORDS);
         var savepoint = folder.resolve("savepoint").toUri().toString();

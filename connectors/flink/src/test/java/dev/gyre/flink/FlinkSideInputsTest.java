@@ -13,6 +13,7 @@ import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.Slow;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests broadcast state, asynchronous lookups and clock time on Flink. */
+@Slow
 class FlinkSideInputsTest {
     private static final String GATE = "side inputs";
     private static final int LARGE_RECORDS = 4_000;

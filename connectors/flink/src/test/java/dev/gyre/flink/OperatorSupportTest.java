@@ -16,6 +16,7 @@ import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.testsupport.Checkout;
+import dev.gyre.testsupport.Slow;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks each cell of the manual's table of operators against disk, {@code onError}, queries and Flink. */
 @Timeout(300)
+@Slow
 class OperatorSupportTest {
     private static final List<OperatorSample> ALL = List.of(OperatorSample.values());
 

@@ -12,6 +12,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.testing.SinkKit;
+import dev.gyre.testsupport.Slow;
 import java.sql.SQLException;
 import java.sql.Time;
 import java.sql.Timestamp;
@@ -35,6 +36,7 @@ import org.postgresql.util.PGTimestamp;
 
 /** Tests append writers whose workers crash, pause and restart. */
 @Timeout(60)
+@Slow
 class AppendsTest {
     private Tables tables;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.testsupport.Slow;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
  * in the middle of a call.
  */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Slow
 class BackgroundWorkTest {
     private static final int ROUNDS = 100;
     private static final Sink.Context FRESH = new Sink.Context(0, 1, List.of());

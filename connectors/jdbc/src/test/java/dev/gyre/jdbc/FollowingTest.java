@@ -12,6 +12,7 @@ import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests a source that follows a table of PostgreSQL while the table changes. */
 @Timeout(60)
+@Slow
 class FollowingTest {
     private Tables tables;
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Restarts a job that has copied one row, with another source or sink. */
 @Timeout(60)
+@Slow
 class JdbcChangesTest {
     private Tables tables;
 

@@ -12,6 +12,7 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests complete jobs against a real database. Each result must appear exactly once, whatever happens to the job. */
 @Timeout(60)
+@Slow
 class JdbcJobTest {
     private static final long RECORDS = 30_000;
     private static final long WORDS = 100;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.Slow;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests a source that ends, on PostgreSQL, from positions that have been serialized and restored. */
 @Timeout(60)
+@Slow
 class JdbcSourceTest {
     private Tables tables;
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.testing.SinkKit;
+import dev.gyre.testsupport.Slow;
 import java.sql.SQLException;
 import java.sql.Timestamp;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the sinks against each supported database and driver. */
 @Timeout(120)
+@Slow
 class SinkDatabasesTest {
     private static final String STOCK =
             "CREATE TABLE stock (item VARCHAR(20) PRIMARY KEY, n INT NOT NULL CHECK (n < 10))";

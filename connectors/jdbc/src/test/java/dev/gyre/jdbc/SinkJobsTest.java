@@ -9,6 +9,7 @@ import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests whole jobs whose database refuses rows, is slow, or is shared by many writers. */
 @Timeout(120)
+@Slow
 class SinkJobsTest {
     private record Stock(String item, int count) {}
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.Slow;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -57,6 +58,7 @@ class SourceDatabasesTest {
 
     @ParameterizedTest
     @EnumSource(Database.class)
+    @Slow
     void numbersTimesAndKeysResumeExactly(Database database) throws SQLException {
         var tables = database.fresh();
         tables.run("CREATE TABLE t (n int, code varchar(9), id bigint, fine " + timeType(database, 6) + ", whole "
@@ -81,6 +83,7 @@ class SourceDatabasesTest {
     /** Stored positions rely on these shares, whether the database or the source computes them. */
     @ParameterizedTest
     @EnumSource(Database.class)
+    @Slow
     void followingPartitionsHaveTheSameSharesEverywhere(Database database) throws SQLException {
         var tables = database.fresh();
         tables.run("CREATE TABLE t (n int, id bigint, at " + timeType(database, 6) + ")");
@@ -99,6 +102,7 @@ class SourceDatabasesTest {
 
     @ParameterizedTest
     @EnumSource(Database.class)
+    @Slow
     void tableAndQueryAreFollowedFromEmpty(Database database) throws SQLException {
         var tables = database.fresh();
         tables.run("CREATE TABLE t (n integer PRIMARY KEY)");
@@ -120,6 +124,7 @@ class SourceDatabasesTest {
 
     @ParameterizedTest
     @EnumSource(Database.class)
+    @Slow
     void missingColumnAndRefusedRowAreRecognised(Database database) throws SQLException {
         var tables = database.fresh();
         tables.run("CREATE TABLE t (n int CHECK (n > 0))");
@@ -134,6 +139,7 @@ class SourceDatabasesTest {
     }
 
     @Test
+    @Slow
     void mariaDbReadsDatesAndDecimalsAndRefusesZeroDates() throws SQLException {
         var tables = Database.MARIADB.fresh();
         tables.run("CREATE TABLE t (n decimal(10, 0), day date, KEY (day))");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.Slow;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs the source's examples of the manual and the Javadoc against PostgreSQL. */
 @Timeout(120)
+@Slow
 class SourceExamplesTest {
     @Test
     void malformedJsonGoesToTheDeadLetters() throws Exception {

@@ -15,6 +15,7 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.testing.SinkKit;
+import dev.gyre.testsupport.Slow;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the sinks that apply the changes of a table. */
 @Timeout(120)
+@Slow
 class TableChangesTest {
     private static final String STOCK =
             "CREATE TABLE stock (item VARCHAR(20) PRIMARY KEY, n BIGINT NOT NULL CHECK (n <> 13))";

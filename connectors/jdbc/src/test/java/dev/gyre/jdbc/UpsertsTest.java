@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.testsupport.Slow;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.SQLException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests how upserted records end up in a table. */
 @Timeout(60)
+@Slow
 class UpsertsTest {
     private Tables tables;
 

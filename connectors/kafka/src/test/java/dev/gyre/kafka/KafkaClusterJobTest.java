@@ -3,6 +3,7 @@ package dev.gyre.kafka;
 import static dev.gyre.kafka.TestTopic.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests the connector in a cluster of nodes. {@link KafkaSoakTest} does so with a cluster of brokers. */
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
+@Slow
 class KafkaClusterJobTest {
     @Test
     void securedJobCopiesEachRecordOnceThroughTheLossOfANode(@TempDir Path folder) {

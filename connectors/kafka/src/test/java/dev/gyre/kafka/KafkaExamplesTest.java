@@ -12,6 +12,7 @@ import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.Slow;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs the examples of the Javadoc against a broker. */
 @Timeout(240)
+@Slow
 class KafkaExamplesTest {
     private final String servers = TestTopic.servers();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests complete jobs from Kafka to Kafka. A read-committed consumer must see every count of every word exactly once.
  */
 @Timeout(240)
+@Slow
 class KafkaJobTest {
     private static final List<String> WORDS = List.of("to", "be", "or", "not", "that");
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests JSON values, and the job with which the manual's page begins. */
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
+@Slow
 class KafkaJsonTest {
     record Visit(Instant time, int pages, Optional<String> user) {}
 

@@ -8,6 +8,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.testing.SinkKit;
 import dev.gyre.stream.writeahead.StoredBatch;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests the sink's groups and transactional ids through recoveries, copies and changes of the program. */
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
+@Slow
 class KafkaLedgersTest {
     private final TestTopic topic = TestTopic.create("ledgers", 1);
     private final KafkaSink<String> sink = topic.sink().properties(Map.of("retry.backoff.ms", 5));

@@ -8,6 +8,7 @@ import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests where a source starts and ends, and what it does when topics change while the job is stopped. */
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
+@Slow
 class KafkaPositionsTest {
     @TempDir
     private Path folder;

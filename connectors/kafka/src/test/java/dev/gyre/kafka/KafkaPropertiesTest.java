@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.testing.SinkKit;
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests that client properties reach the clients and their plugins, and what logins and permissions lead to. */
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
+@Slow
 class KafkaPropertiesTest {
     /**
      * Each login hashes the password, which can outlast the default timeout in a new JVM on a busy machine. This one is

@@ -11,6 +11,7 @@ import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkNotice;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.testing.SinkKit;
+import dev.gyre.testsupport.Slow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the sink with records that brokers refuse. */
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
+@Slow
 class KafkaRefusalsTest {
     private static final long DAY_MILLIS = 86_400_000;
 

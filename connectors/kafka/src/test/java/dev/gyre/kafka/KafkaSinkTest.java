@@ -7,6 +7,7 @@ import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.codec.Types;
+import dev.gyre.testsupport.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the sink's writers with snapshots, crashes and zombie workers. */
 @Timeout(240)
+@Slow
 class KafkaSinkTest {
     private final TestTopic topic = TestTopic.create("out", 2);
     private final KafkaSink<String> sink = KafkaSink.values(TestTopic.servers(), topic.name(), StringSerializer::new);

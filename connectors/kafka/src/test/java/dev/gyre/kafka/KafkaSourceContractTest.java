@@ -8,6 +8,7 @@ import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests the source against the troubles of running unattended. */
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
+@Slow
 class KafkaSourceContractTest {
     /** An interceptor whose library is missing, which it notices at the first record. */
     public static final class Incomplete implements ConsumerInterceptor<byte[], byte[]> {

@@ -9,6 +9,7 @@ import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Source;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the partitions of topics, and the positions from which they resume. */
 @Timeout(240)
+@Slow
 class KafkaSourceTest {
     private static KafkaSource<String> source(TestTopic topic) {
         return KafkaSource.topics(TestTopic.servers(), topic.name()).values(StringDeserializer::new);

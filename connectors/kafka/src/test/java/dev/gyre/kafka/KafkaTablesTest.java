@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests a job that reads a topic with tombstones as a table, and writes the table's changes to another. */
 @Timeout(240)
+@Slow
 class KafkaTablesTest {
     private static final int KEYS = 16;
 

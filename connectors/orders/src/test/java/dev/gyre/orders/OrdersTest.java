@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests the application end to end, with a small number of orders. */
 @Timeout(240)
+@Slow
 class OrdersTest {
     private static final int ORDERS = 3_000;
     private static final int PARTITIONS = 2;
@@ -92,7 +93,6 @@ class OrdersTest {
     }
 
     @Test
-    @Slow
     void flinkComesToTheSameTotalsThoughATaskManagerDies() throws Exception {
         try (var server = database();
                 var broker = new Broker();

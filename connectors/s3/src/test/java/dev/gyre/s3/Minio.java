@@ -40,7 +40,7 @@ final class Minio implements AutoCloseable {
                 .build();
     }
 
-    private static StaticCredentialsProvider credentials(String key, String secret) {
+    static StaticCredentialsProvider credentials(String key, String secret) {
         return StaticCredentialsProvider.create(AwsBasicCredentials.create(key, secret));
     }
 

@@ -129,20 +129,6 @@ class S3BucketTest {
     }
 
     @Test
-    @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void uploadToAServerThatReadsNothingEnds() throws IOException {
-        try (var deaf = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var impatient = S3Buckets.configuring(client -> client.overrideConfiguration(overrides -> overrides
-                        .apiCallAttemptTimeout(Duration.ofMillis(500))
-                        .retryStrategy(AwsRetryStrategy.doNotRetry())))) {
-            var location = SnapshotLocation.of("s3://bucket/a?endpoint=http://127.0.0.1:" + deaf.getLocalPort());
-            var moreThanSocketsBuffer = List.of(ByteBuffer.allocate(32 << 20));
-            assertThatThrownBy(() -> location.using(impatient).open().put("x", moreThanSocketsBuffer))
-                    .hasMessageContaining("the server does not answer");
-        }
-    }
-
-    @Test
     void missingBucketIsNotTakenForMissingObject() {
         var location = SnapshotLocation.of("s3://misspelt/a").onServerOf(minio.location("a"));
         assertThatThrownBy(() -> location.open().get("x")).hasMessageContaining("Create the bucket misspelt");

@@ -19,10 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests snapshots with private fields that are too long to be held as strings. */
-@Isolated
 class CarriedJsonTest {
     private static final String LONG_TEXT = "x".repeat(20_000);
     private static final List<String> PIECES = List.of("a", "\"", "\\", "\n", "\0", "é", "漢", "😀", "\ud83d", "/", "}");

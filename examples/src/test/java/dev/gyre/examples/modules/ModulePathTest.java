@@ -2,6 +2,7 @@ package dev.gyre.examples.modules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Slow;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that are modules of their own, in processes whose libraries are on the module path. */
 @Timeout(120)
+@Slow
 class ModulePathTest {
     private static final String ECHO = """
             package app;

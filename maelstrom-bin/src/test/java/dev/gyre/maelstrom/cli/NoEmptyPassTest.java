@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.maelstrom.fixture.UselessNode;
 import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ class NoEmptyPassTest extends CommandLineTest {
 
     @ParameterizedTest
     @MethodSource("everyWorkload")
+    @Slow
     void simulateCallsAUselessNodeInvalid(String workload, String behaviour) {
         assertThat(simulate(workload, behaviour, "")).as(out() + err()).isEqualTo(ExitCode.INVALID);
         assertThat(out()).as("the node speaks the protocol").doesNotContain("malformed", "not-supported", "threw");

@@ -52,6 +52,7 @@ class ProcessRunTest {
         "txn-list-append,1,-",
         "txn-rw-register,1,-"
     })
+    @Slow
     void rightNodesPass(String workload, int nodes, String read) {
         int code = test(workload, nodes, read, "RIGHT");
 
@@ -60,6 +61,7 @@ class ProcessRunTest {
     }
 
     @Test
+    @Slow
     void elementTwiceInAReadIsAWarning() {
         assertThat(test("broadcast", 1, "messages", "DUPLICATED_ELEMENT")).isZero();
 
@@ -161,6 +163,7 @@ class ProcessRunTest {
     }
 
     @Test
+    @Slow
     void theSeedFixesWhatIsAsked() throws Exception {
         var first = asked("--seed", "12");
         var second = asked("--seed", "12");
@@ -172,6 +175,7 @@ class ProcessRunTest {
     }
 
     @Test
+    @Slow
     void aWrapperThatDoesNotExecIsKilledWithItsChild() throws Exception {
         var command = new ArrayList<>(List.of(JAVA));
         var pidFile = folder.resolve("pid");
@@ -189,6 +193,7 @@ class ProcessRunTest {
     }
 
     @Test
+    @Slow
     void logsAndMessagesAreShownOnDemand() {
         run(arguments("echo", 1, "-", "RIGHT", "--log-stderr", "--log-net-send", "--log-net-recv"));
 
@@ -199,6 +204,7 @@ class ProcessRunTest {
     }
 
     @Test
+    @Slow
     void theFirstRunThatIsNotValidIsTheLast() {
         assertThat(run(arguments("echo", 1, "-", "RIGHT", "--test-count", "2"))).isZero();
         assertThat(err()).contains("run 1 of 2", "run 2 of 2");

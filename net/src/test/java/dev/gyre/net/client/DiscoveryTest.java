@@ -18,6 +18,7 @@ import dev.gyre.net.NetOptions;
 import dev.gyre.net.NetSettings;
 import dev.gyre.net.Tls;
 import dev.gyre.net.testing.LineClient;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -183,6 +184,7 @@ class DiscoveryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Slow
     void idleOrPollingClientOutlivesTheNodesThatItKnew(boolean polling) {
         start("n0");
         publish("n0");

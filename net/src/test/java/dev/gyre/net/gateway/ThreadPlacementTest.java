@@ -10,6 +10,7 @@ import dev.gyre.core.codec.Json;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
 import dev.gyre.net.testing.LineClient;
+import dev.gyre.testsupport.Slow;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.io.IOException;
 import java.time.Duration;
@@ -72,6 +73,7 @@ class ThreadPlacementTest {
     }
 
     @Test
+    @Slow
     void busyClientMovesToTheNodesThreadAndBackWhenItIsQuiet() throws IOException {
         try (var client = new LineClient(node.address())) {
             assertThat(burst(client, 1)).startsWith("gyre-net");
@@ -84,6 +86,7 @@ class ThreadPlacementTest {
     }
 
     @Test
+    @Slow
     void repliesKeepTheirOrderDuringAMoveAndAClosedClientFreesItsSeat() throws IOException {
         for (int i = 0; i < 5 * ThreadPlacement.Seats.COUNT; i++) {
             try (var client = new LineClient(node.address())) {

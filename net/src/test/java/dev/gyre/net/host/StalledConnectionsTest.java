@@ -10,6 +10,7 @@ import dev.gyre.net.gateway.ClientProtocol;
 import dev.gyre.net.peer.FrameQueue;
 import dev.gyre.net.testing.LineClient;
 import dev.gyre.net.testing.Msg;
+import dev.gyre.testsupport.Slow;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Connections that stop making progress. These tests wait for real timeouts, so they run beside the others. */
 @Timeout(120)
 @Execution(ExecutionMode.CONCURRENT)
+@Slow
 class StalledConnectionsTest {
     private static final String HELLO =
             "{\"gyre\":1,\"oldest\":1,\"cluster\":\"gyre\",\"node\":\"n9\",\"life\":1,\"port\":0}\n";

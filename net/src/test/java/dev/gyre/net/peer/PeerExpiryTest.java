@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.net.NetSettings;
 import dev.gyre.net.testing.Msg;
+import dev.gyre.testsupport.Slow;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Peers that a node gives up or refuses. These tests wait for real timeouts, so they run beside the others. */
 @Timeout(120)
 @Execution(ExecutionMode.CONCURRENT)
+@Slow
 class PeerExpiryTest {
     @AutoClose
     private final EchoNodes nodes = new EchoNodes();

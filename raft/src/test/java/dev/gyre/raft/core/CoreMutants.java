@@ -209,7 +209,7 @@ public final class CoreMutants {
                     "false"));
 
     public static final MutantList LIST =
-            new MutantList("core", ALL, 1, Sweep.class, 20_000, List.of(ScenarioFiles.class));
+            new MutantList("core", ALL, 1, ClusterRun.class, 20_000, List.of(ScenarioFiles.class));
 
     private CoreMutants() {}
 }

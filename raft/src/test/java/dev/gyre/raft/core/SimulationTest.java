@@ -38,7 +38,7 @@ class SimulationTest {
         SEEDS.forEach(seed -> {
             var cluster = new Cluster(seed, SEEDS.isReplay());
             try {
-                Sweep.run(cluster);
+                ClusterRun.run(cluster);
             } catch (RuntimeException | AssertionError failure) {
                 throw new AssertionError(
                         cluster.plan() + ": " + failure.getMessage() + "\n" + cluster.traced(), failure);
@@ -59,7 +59,7 @@ class SimulationTest {
 
     private static String traceOf(long seed) {
         var cluster = new Cluster(seed, true);
-        Sweep.run(cluster);
+        ClusterRun.run(cluster);
         return cluster.traced();
     }
 }

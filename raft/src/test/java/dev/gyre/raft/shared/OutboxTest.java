@@ -22,6 +22,7 @@ import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeatAck;
 import dev.gyre.raft.wire.RaftWire.RaftReadIndex;
 import dev.gyre.raft.wire.RaftWire.RaftReadIndexReply;
+import dev.gyre.testsupport.Slow;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -196,6 +197,7 @@ class OutboxTest {
     }
 
     @Test
+    @Slow
     void bundlesFitIntoTheHostsMessagesAsJson() {
         var limit = new MessageSizeLimit(16 << 10);
         var shared = node.withGroups(GroupCensus.MANY_GROUPS);

@@ -3,11 +3,11 @@ package dev.gyre.stream.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
-import dev.gyre.core.host.NetworkHost;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests what an operator sees of a simulated cluster whose snapshots are in a bucket. */
-@Isolated
 class BucketJobTest {
     private final BucketWorld world = new BucketWorld(1);
 
@@ -58,6 +56,7 @@ class BucketJobTest {
     }
 
     @Test
+    @Slow
     void overdueSnapshotIsReportedUntilOneCommits() {
         var overdue = "has committed no snapshot for more than 60 s";
         var last = run(world.jobIn("a"), 75, cluster -> {
@@ -72,6 +71,7 @@ class BucketJobTest {
     }
 
     @Test
+    @Slow
     void idleJobSendsLittleMoreThanItsSnapshotsNeed() {
         var requests = new TreeMap<String, Long>();
         var first = new long[1];
@@ -97,6 +97,7 @@ class BucketJobTest {
     }
 
     @Test
+    @Slow
     void objectThatTheBucketHasLostIsReplacedWithinAMinute() {
         world.feed(100);
         run(
@@ -128,18 +129,6 @@ class BucketJobTest {
             });
         });
         assertThat(world.parts("b")).isNotEmpty();
-    }
-
-    @Test
-    void trainingRunLeavesTheLocationAlone() {
-        System.setProperty(NetworkHost.TRAINING_PROPERTY, "requests.jsonl");
-        try {
-            runWithInput(30);
-        } finally {
-            System.clearProperty(NetworkHost.TRAINING_PROPERTY);
-        }
-        world.assertExact();
-        assertThat(world.pointer("a")).isEmpty();
     }
 
     @Test
@@ -236,6 +225,7 @@ class BucketJobTest {
     }
 
     @Test
+    @Slow
     void workerThatCannotWriteDoesNotFillTheBucket() {
         world.watch("a");
         run(world.jobIn("a"), 30, cluster -> {

@@ -8,10 +8,12 @@ import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.snapshot.MemoryBuckets;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
+@Slow
 class RestoreNoticeTest {
     private static final String NOTICE = "has been restoring its state";
 

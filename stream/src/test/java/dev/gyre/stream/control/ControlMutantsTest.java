@@ -2,6 +2,7 @@ package dev.gyre.stream.control;
 
 import dev.gyre.stream.Mutant;
 import dev.gyre.stream.MutantList;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -40,6 +41,7 @@ class ControlMutantsTest {
     }
 
     @Test
+    @Slow
     void firstMutantIsDetected(@TempDir Path folder) throws Exception {
         MUTANTS.assertFirstIsDetected(folder);
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.life.Census.Fate;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import org.junit.jupiter.api.Test;
 
@@ -46,6 +47,7 @@ class JobLifeTest {
 
     /** These seeds change a type inside a key or a set, and hand the state to a joining worker before any record. */
     @Test
+    @Slow
     void joiningWorkerChecksTheStoredTypes() {
         for (long seed : new long[] {3637, 5641, 6991}) {
             JobLifeRun.check(seed, Ability.all(), new Census());

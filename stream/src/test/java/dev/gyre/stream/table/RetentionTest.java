@@ -16,6 +16,7 @@ import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.seeded.SeededJob;
 import dev.gyre.stream.seeded.SeededRun;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -161,6 +162,7 @@ class RetentionTest {
 
     @Test
     @Timeout(300)
+    @Slow
     void topThreePerWindowHasTheSameSnapshotSizeAfter200And20000Windows(@TempDir Path folder) throws Exception {
         long few = savepointBytes(200, folder.resolve("few"));
         long many = savepointBytes(20_000, folder.resolve("many"));

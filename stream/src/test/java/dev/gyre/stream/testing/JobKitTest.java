@@ -13,6 +13,7 @@ import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,6 +48,7 @@ class JobKitTest {
     }
 
     @Test
+    @Slow
     void correctJobPasses() {
         JobKit.<Long>of(output -> Job.named(
                         "squares",
@@ -90,6 +92,7 @@ class JobKitTest {
     }
 
     @Test
+    @Slow
     void sinkThatIsNotTransactionalFails() {
         var kit = JobKit.<List<Long>, Long>of(
                 ArrayList::new, list -> job(numbers -> numbers, Sinks.collecting(list)), list -> list);
@@ -100,6 +103,7 @@ class JobKitTest {
     }
 
     @Test
+    @Slow
     void stateOutsideTheSnapshotsFails() {
         var kit = JobKit.<Long>of(output -> {
             var sequence = new AtomicLong();

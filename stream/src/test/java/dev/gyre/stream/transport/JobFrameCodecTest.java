@@ -21,6 +21,7 @@ import dev.gyre.stream.window.PreAggregatedValue;
 import dev.gyre.stream.worker.WindowRescaleTest;
 import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
@@ -33,8 +34,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that frames survive encoding and decoding, and that malformed bytes are rejected. */
+@Isolated
 class JobFrameCodecTest {
     private static final Connection CONNECTION = new Connection(3, 4, 5);
 
@@ -271,6 +274,7 @@ class JobFrameCodecTest {
     /** A corrupted or forged length, count or size must not cause an allocation larger than the input justifies. */
     @Test
     @Sweep
+    @Slow
     void damagedFrameAllocatesNoMoreThanItsSizeJustifies() {
         Seeds.of(1, 50).pinned(4).forEachRandom(this::checkAllocations);
     }

@@ -20,6 +20,7 @@ import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.transport.Frame;
+import dev.gyre.testsupport.Slow;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -167,6 +168,7 @@ class TurnTest {
     }
 
     @Test
+    @Slow
     void whoIsSlowReadsLessAndTheOtherMore() {
         begin(1);
         for (int i = 0; i < 250; i++) {
@@ -182,6 +184,7 @@ class TurnTest {
     }
 
     @Test
+    @Slow
     void whoAreAlikeReadAlike() {
         begin(1);
         for (int i = 0; i < 250; i++) {

@@ -1,5 +1,9 @@
 package dev.gyre.testsupport.search;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toList;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,12 +26,12 @@ final class SearchMain {
     /**
      * Runs a search.
      *
-     * @param arguments the commit, the modules separated by commas, and the user's arguments
+     * @param arguments the commit, a line for each source file that has a sweep, and the user's arguments
      */
     public static void main(String[] arguments) throws IOException, InterruptedException, ExecutionException {
         try {
             var options = SearchOptions.parse(List.of(arguments).subList(2, arguments.length));
-            var sweeps = options.select(sweepsOf(List.of(arguments[1].split(",", -1)), options));
+            var sweeps = options.select(sweepsOf(arguments[1].lines().toList(), options));
             if (options.length().isZero()) {
                 System.out.println("weight  module and sweep");
                 sweeps.forEach(sweep -> System.out.printf("%6d  %s%n", sweep.weight(), sweep));
@@ -40,13 +44,16 @@ final class SearchMain {
         }
     }
 
-    private static List<SweepMethod> sweepsOf(List<String> modules, SearchOptions options)
+    private static List<SweepMethod> sweepsOf(List<String> files, SearchOptions options)
             throws IOException, InterruptedException {
         System.err.println("Looking for sweeps");
+        var classesByModule = files.stream()
+                .map(file -> file.split("/src/test/java/|\\.java$", -1))
+                .collect(groupingBy(parts -> parts[0], mapping(parts -> parts[1].replace('/', '.'), toList())));
         var sweeps = new ArrayList<SweepMethod>();
-        for (var module : modules) {
-            try (var worker = new Worker(TestModule.read(module), options.seedLimit())) {
-                sweeps.addAll(worker.list());
+        for (var module : classesByModule.entrySet()) {
+            try (var worker = new Worker(TestModule.read(module.getKey()), options.seedLimit())) {
+                sweeps.addAll(worker.list(module.getValue()));
             }
         }
         sweeps.sort(Comparator.comparing(SweepMethod::toString));

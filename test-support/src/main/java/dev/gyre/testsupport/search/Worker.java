@@ -72,9 +72,9 @@ final class Worker implements AutoCloseable {
         return module;
     }
 
-    /** Returns the sweeps of the module. */
-    List<SweepMethod> list() throws IOException, InterruptedException {
-        send(WorkerMain.LIST);
+    /** Returns the sweeps in some classes of the module. */
+    List<SweepMethod> list(List<String> classes) throws IOException, InterruptedException {
+        send(WorkerMain.LIST + " " + String.join(" ", classes));
         var sweeps = new ArrayList<SweepMethod>();
         for (var reply = nextReply(); !reply.keyword().equals(WorkerMain.DONE); reply = nextReply()) {
             if (!reply.keyword().equals(WorkerMain.SWEEP)) {

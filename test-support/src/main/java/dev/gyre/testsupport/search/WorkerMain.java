@@ -25,9 +25,9 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
- * The program of a {@link Worker}. It reads a command from each line of its standard input: {@link #LIST}, or a seed and
- * the id of a test. Its replies share the standard output with the tests, so each has a {@link #MARK}, which is followed by
- * a keyword and text. The keyword of an outcome is its kind.
+ * The program of a {@link Worker}. It reads a command from each line of its standard input: {@link #LIST} and the
+ * names of classes, or a seed and the id of a test. Its replies share the standard output with the tests, so each has a
+ * {@link #MARK}, which is followed by a keyword and text. The keyword of an outcome is its kind.
  */
 final class WorkerMain {
     static final String MARK = "@gyre-search ";
@@ -51,10 +51,10 @@ final class WorkerMain {
         var commands = new BufferedReader(new InputStreamReader(System.in, UTF_8));
         try (var session = LauncherFactory.openSession()) {
             for (var command = commands.readLine(); command != null; command = commands.readLine()) {
-                if (command.equals(LIST)) {
-                    list(session.getLauncher());
+                var words = command.split(" ", 2);
+                if (words[0].equals(LIST)) {
+                    list(session.getLauncher(), words[1].split(" ", -1));
                 } else {
-                    var words = command.split(" ", 2);
                     run(session.getLauncher(), words[1], Long.parseLong(words[0]));
                 }
                 reply(DONE, "");
@@ -63,9 +63,9 @@ final class WorkerMain {
         System.exit(0); // tests may have left threads behind
     }
 
-    private static void list(Launcher launcher) {
+    private static void list(Launcher launcher, String[] classes) {
         var plan = launcher.discover(LauncherDiscoveryRequestBuilder.request()
-                .selectors(DiscoverySelectors.selectClasspathRoots(Set.of(Path.of("target", "test-classes"))))
+                .selectors(DiscoverySelectors.selectClassesByName(classes))
                 .filters(TagFilter.includeTags(Sweep.TAG))
                 .build());
         for (var engine : plan.getRoots()) {

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,10 +18,10 @@ class SearchTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
     private static Tally search(Path logs, Duration seedLimit, String... methods) throws Exception {
-        var names = List.of(methods).stream().map("PlantedSweeps#"::concat).toList();
+        var names = Stream.of(methods).map("PlantedSweeps#"::concat).toList();
         var options = new SearchOptions(Duration.ofMinutes(2), names, seedLimit, 1);
         try (var worker = new Worker(MODULE, seedLimit)) {
-            var search = new Search(options.select(worker.list()), options, new Random(1), logs, System.out::println);
+            var search = new Search(options.select(worker.list(List.of(PlantedSweeps.class.getName()))), options, new Random(1), logs, System.out::println);
             search.run();
             return search.tally();
         }

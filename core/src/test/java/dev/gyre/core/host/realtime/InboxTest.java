@@ -2,6 +2,7 @@ package dev.gyre.core.host.realtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -62,11 +63,13 @@ class InboxTest {
     }
 
     @Test
+    @Slow
     void noWakeUpIsLostWhenMessagesComeAsTheirReceiverFallsAsleep() throws InterruptedException {
         passBackAndForth(false);
     }
 
     @Test
+    @Slow
     void noWakeUpIsLostForWhatIsUrgent() throws InterruptedException {
         passBackAndForth(true);
     }

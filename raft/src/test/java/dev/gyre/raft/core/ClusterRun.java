@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 
 /** Runs simulated clusters under faults, and checks that each serves requests once the faults have ended. */
-final class Sweep {
-    private Sweep() {}
+final class ClusterRun {
+    private ClusterRun() {}
 
     static void runSeed(long seed) {
         run(new Cluster(seed, false));
