@@ -108,6 +108,11 @@ final class IdentityCheck {
         }
     }
 
+    /** Returns whether this node has entered the group on an empty or outdated folder, in this run or an earlier one. */
+    boolean wasAccountedFor() {
+        return own.forgottenTerm() > 0;
+    }
+
     /** Returns the number to put into messages: see {@link Identified}. */
     @Nullable Long id() {
         return id;

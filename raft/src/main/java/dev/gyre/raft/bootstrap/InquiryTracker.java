@@ -2,6 +2,7 @@ package dev.gyre.raft.bootstrap;
 
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
+import dev.gyre.raft.shared.FoundingRule;
 import dev.gyre.raft.storage.GroupIdentity;
 import dev.gyre.raft.wire.RaftWire.Founding;
 import dev.gyre.raft.wire.RaftWire.RaftPreVoteReply;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li><b>The group is being founded.</b> Nobody has a log, a majority of the founders says so, and the remaining ones
- *       have answered too or have timed out.
+ *       have answered too or have timed out. A founder counts only if its {@link FoundingRule} is satisfied.
  *   <li><b>The node is a learner.</b> An established leader says so, and a quorum confirms that no later term exists.
  *       Whatever the node did as a voter was settled by the committed change that took its vote away.
  *   <li><b>The node is a voter, and all other voters have answered.</b> Any of them may hold a vote of this node for a
@@ -68,6 +69,8 @@ final class InquiryTracker {
 
     /** Nodes that have replicated to this one as leaders. */
     private final TreeSet<String> leaders = new TreeSet<>();
+
+    private FoundingRule rule = new FoundingRule.Majority();
 
     /**
      * @param assumed the members according to this node's settings or outdated log; they are asked first
@@ -128,7 +131,57 @@ final class InquiryTracker {
 
     /** Returns whether this node would help to found the group, given what it knows. */
     boolean isWilling() {
+        return mayBeNew()
+                && !(rule instanceof FoundingRule.Postponed)
+                && missingAnswers().isEmpty();
+    }
+
+    private boolean mayBeNew() {
         return mayFound && holders.isEmpty();
+    }
+
+    /** Sets the rule for founding the group, and returns whether that changes anything for this node. */
+    boolean follow(FoundingRule newRule) {
+        if (!mayFound || newRule.equals(rule)) {
+            return false;
+        }
+        rule = newRule;
+        contacts.addAll(missingAnswers());
+        return true;
+    }
+
+    /** Returns whether this node also needs the answers of nodes that have not added the group. */
+    boolean needsAll() {
+        return mayBeNew() && rule instanceof FoundingRule.Unanimity;
+    }
+
+    /** Returns the nodes without whose answers the rule forbids founding. */
+    private SortedSet<String> missingAnswers() {
+        var missing = new TreeSet<String>();
+        if (rule instanceof FoundingRule.Unanimity(var others)) {
+            missing.addAll(assumed.all());
+            missing.addAll(others);
+            missing.removeIf(node -> node.equals(self) || hasAnswered(node));
+        }
+        return missing;
+    }
+
+    /** Returns whether a node has answered that it has no log, but does not help to found the group. */
+    boolean hasDeclined(String node) {
+        var answer = answers.get(node);
+        return answer != null && answer.number == null && !answer.isWilling();
+    }
+
+    /** Returns why the rule keeps this node from founding the group, with advice for the operator. */
+    Optional<String> foundingObstacle() {
+        if (!mayBeNew() || isWilling()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                rule instanceof FoundingRule.Postponed
+                        ? "it has yet to find its place in its main group. Start the other nodes"
+                        : "it waits for answers from " + missingAnswers() + ". Start them and add the group there."
+                                + " If they are gone for good, remove them from the main group, delete this group, and add it with other founders");
     }
 
     /**

@@ -9,6 +9,7 @@ import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.core.Write;
 import dev.gyre.raft.shared.EventLoop;
+import dev.gyre.raft.shared.FoundingRule;
 import dev.gyre.raft.storage.LogStorage;
 import dev.gyre.raft.wire.Proposal;
 import dev.gyre.raft.wire.RaftWire;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +41,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li><b>Founding.</b> As long as no node that answers has entries, there is nothing to lose. The nodes found the
- *       group when all initial members have been heard or, after a timeout, a majority of the initial voters.
+ *       group when all initial members have been heard or, after a timeout, a majority of the initial voters. The
+ *       timeout applies only under {@link FoundingRule.Majority}.
  *   <li><b>Late founders.</b> A node that is already in the group answers with {@link RaftKnown} and lists its
  *       cofounders. A cofounder that is still in the same incarnation has promised nothing, and founds the group too.
  *   <li><b>Rejoining.</b> Any other node enters as a new member. The leader's {@link JoinHandler} demotes it to a
@@ -49,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  *
  * <p>One risk remains. If a majority of the initial voters lose their logs at the same time and cannot reach the
- * others, they found the group again.
+ * others, they found the group again, unless their {@link FoundingRule} forbids it.
  *
  * @param <E> the type of the replicated values
  */
@@ -73,6 +76,7 @@ public final class JoinProtocol<E> {
     private final String group;
     private final Membership initialMembers;
     private final boolean mayFound;
+    private final Supplier<FoundingRule> foundingRule;
     private final JoiningReplica<E> replica;
     private final Function<Membership, LogStorage<Proposal<E>>> openLog;
     private final JoinHandler handler;
@@ -98,6 +102,7 @@ public final class JoinProtocol<E> {
 
     /**
      * @param mayFound whether this node may help to found the group, if it is among the initial members
+     * @param foundingRule returns the evidence that founding currently requires; only initial members are asked for it
      * @param replica is started when this node joins
      * @param openLog opens the group's log, given the members to use if it is empty
      */
@@ -107,6 +112,7 @@ public final class JoinProtocol<E> {
             RaftOptions<E> options,
             Membership initialMembers,
             boolean mayFound,
+            Supplier<FoundingRule> foundingRule,
             JoiningReplica<E> replica,
             Function<Membership, LogStorage<Proposal<E>>> openLog) {
         this.node = node;
@@ -114,6 +120,7 @@ public final class JoinProtocol<E> {
         this.group = options.group();
         this.initialMembers = initialMembers;
         this.mayFound = mayFound && !initialMembers.all().isEmpty();
+        this.foundingRule = foundingRule;
         this.replica = replica;
         this.openLog = openLog;
         this.handler = new JoinHandler(loop, replica, initialMembers.voters().size());
@@ -305,8 +312,14 @@ public final class JoinProtocol<E> {
             return;
         }
         boolean hasTimedOut = node.nowNanos() - seekStartNanos >= foundingTimeoutNanos;
-        if (newcomers.keySet().containsAll(initialMembers.all())
-                || (hasTimedOut && initialMembers.isQuorum(newcomers::containsKey))) {
+        boolean hasHeardAll = newcomers.keySet().containsAll(initialMembers.all());
+        boolean isNew = switch (foundingRule.get()) {
+            case FoundingRule.Majority majority ->
+                hasHeardAll || (hasTimedOut && initialMembers.isQuorum(newcomers::containsKey));
+            case FoundingRule.Unanimity unanimity -> hasHeardAll;
+            case FoundingRule.Postponed postponed -> false;
+        };
+        if (isNew) {
             found();
         }
     }

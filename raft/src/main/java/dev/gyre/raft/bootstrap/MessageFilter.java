@@ -8,6 +8,7 @@ import dev.gyre.raft.core.Output;
 import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.RaftCore;
 import dev.gyre.raft.core.RoleName;
+import dev.gyre.raft.shared.FoundingRule;
 import dev.gyre.raft.shared.SharedResources;
 import dev.gyre.raft.storage.GroupIdentity;
 import dev.gyre.raft.storage.LogStorage;
@@ -117,6 +118,11 @@ public final class MessageFilter {
     /** Returns whether the core must get neither messages nor ticks. */
     public boolean isCoreSuspended() {
         return guard.isCoreSuspended();
+    }
+
+    /** Returns the rule by which this node may found further groups, if this is its main group. */
+    public FoundingRule ruleForFurtherGroups() {
+        return guard.ruleForFurtherGroups();
     }
 
     /** Returns why this node cannot serve proposals and reads, if waiting for a leader would not help. */

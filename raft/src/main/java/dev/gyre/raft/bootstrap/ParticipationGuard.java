@@ -10,6 +10,7 @@ import dev.gyre.raft.core.RaftCore;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.shared.ClusterState;
 import dev.gyre.raft.shared.FirstElectionScheduler;
+import dev.gyre.raft.shared.FoundingRule;
 import dev.gyre.raft.shared.FoundingTerm;
 import dev.gyre.raft.shared.SharedResources;
 import dev.gyre.raft.storage.GroupIdentity;
@@ -30,9 +31,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,6 +96,7 @@ public final class ParticipationGuard {
     private final Replica replica;
     private final FoundingTerm foundingTerm;
     private final ClusterState clusterState;
+    private final Supplier<FoundingRule> foundingRule;
     private final Timer timer;
     private final String self;
 
@@ -135,6 +137,7 @@ public final class ParticipationGuard {
         this.node = shared.node();
         this.foundingTerm = shared.foundingTerm();
         this.clusterState = shared.clusterState();
+        this.foundingRule = shared.foundingRule();
         this.options = options;
         this.core = core;
         this.identity = identity;
@@ -165,10 +168,13 @@ public final class ParticipationGuard {
             earliestFoundingNanos = now + timeoutNanos;
         }
         foundingDeadlineNanos = now + timeoutNanos;
+        var rule = foundingRule.get();
+        boolean foundsAtOnce = isAlone && now - earliestFoundingNanos >= 0 && rule instanceof FoundingRule.Majority;
         // An admitting group has accounted for an empty folder already: see JoinProtocol.
-        if (isEmpty && !options.isAdmitting() && !(isAlone && now - earliestFoundingNanos >= 0)) {
+        if (isEmpty && !options.isAdmitting() && !foundsAtOnce) {
             inquiry = new InquiryTracker(
                     self, first.all().isEmpty() ? Membership.of(node.nodeIds()) : first, first.isVoter(self));
+            inquiry.follow(rule);
         } else {
             roster.publish();
             enterFoundingTerm(0);
@@ -181,6 +187,22 @@ public final class ParticipationGuard {
     /** Returns whether the core must get neither messages nor ticks. */
     boolean isCoreSuspended() {
         return inquiry != null || isRemoved;
+    }
+
+    /** Returns the rule by which this node may found further groups, if this is its main group. */
+    FoundingRule ruleForFurtherGroups() {
+        var open = inquiry;
+        if (open == null ? !identity.wasAccountedFor() : open.isWilling() && clusterState != ClusterState.EXISTING) {
+            return new FoundingRule.Majority(); // this node has founded the cluster, or is about to
+        }
+        var members = open != null
+                ? open.reportedMembers().orElse(Membership.NONE)
+                : core.lacksUpTo().index() > 0
+                        ? Membership.NONE
+                        : core.membership().latest();
+        return members.all().isEmpty()
+                ? new FoundingRule.Postponed()
+                : new FoundingRule.Unanimity(List.copyOf(members.all()));
     }
 
     /** Returns why this node cannot serve proposals and reads, if waiting for a leader would not help. */
@@ -200,9 +222,19 @@ public final class ParticipationGuard {
                     + "\". Start the other nodes. For the first start of a new cluster, use --cluster-state new");
         }
         return isMember
-                ? Optional.empty()
+                ? foundingProblem()
                 : Optional.of(self + " is not a member of the group \"" + options.group()
                         + "\": it was removed, or has not been added yet; ask another node");
+    }
+
+    /** Returns why this node has not founded the group in the usual time, if its rule is the reason. */
+    private Optional<String> foundingProblem() {
+        if (inquiry == null || node.nowNanos() - foundingDeadlineNanos < 0) {
+            return Optional.empty();
+        }
+        return inquiry.foundingObstacle()
+                .map(obstacle -> self + " has no log of the group \"" + options.group()
+                        + "\", and cannot tell whether it is new: " + obstacle);
     }
 
     /** Returns whether this node was told that the group exists, and has waited in vain for a sign of it. */
@@ -234,7 +266,8 @@ public final class ParticipationGuard {
         return Optional.ofNullable(inquiry)
                 .flatMap(InquiryTracker::obstacle)
                 .map(obstacle ->
-                        self + cause + ", and does not vote until the members have accounted for it: " + obstacle);
+                        self + cause + ", and does not vote until the members have accounted for it: " + obstacle)
+                .or(this::foundingProblem);
     }
 
     // ---- sending inquiries
@@ -242,6 +275,7 @@ public final class ParticipationGuard {
     private void periodEnded() {
         var open = inquiry;
         if (open != null) {
+            followRule(open);
             conclude(open);
         }
         if (open != null && inquiry == null) {
@@ -267,6 +301,12 @@ public final class ParticipationGuard {
         }
     }
 
+    private void followRule(InquiryTracker open) {
+        if (open.follow(foundingRule.get())) {
+            ask(open.contacts());
+        }
+    }
+
     private void ask(Collection<String> others) {
         others.stream().filter(other -> !other.equals(self)).forEach(this::ask);
     }
@@ -281,7 +321,8 @@ public final class ParticipationGuard {
                         Position.START,
                         isTrusted ? identity.id() : null,
                         incarnation,
-                        isTrusted ? roster.floorOf(other) : null));
+                        isTrusted ? roster.floorOf(other) : null,
+                        inquiry != null && inquiry.needsAll() ? Boolean.TRUE : null));
     }
 
     // ---- while the folder is not trusted
@@ -299,6 +340,7 @@ public final class ParticipationGuard {
             participate(); // a leader of the first release cannot account for anybody
             return false;
         }
+        followRule(open);
         if (message instanceof RaftPreVoteReply reply) {
             answered(open, src, reply);
             return true;
@@ -318,6 +360,8 @@ public final class ParticipationGuard {
         if (message instanceof RaftPreVote request) {
             answerWithoutLog(open, src, request);
             isNews |= !open.hasAnswered(src);
+            // A node that has declined and now campaigns has founded the group since.
+            isNews |= request.inquiry() == null && open.hasDeclined(src);
         }
         if (isNews) {
             ask(src);
@@ -330,11 +374,7 @@ public final class ParticipationGuard {
             cofounders.add(request.inquiry());
         }
         var founding = open.isWilling() ? Founding.WILLING : Founding.NO;
-        var view = new View(
-                request.inquiry(), Membership.NONE, 0, Map.of(), false, false, true, founding, Roster.Floor.NONE);
-        long term = request.inquiry() == null ? 0 : foundingTerm.get();
-        replica.send(
-                src, new RaftPreVoteReply(options.group(), term, false, new Here(Position.START, false, view), null));
+        replica.send(src, request.replyWithoutLog(foundingTerm.get(), founding));
     }
 
     private void answered(InquiryTracker open, String src, RaftPreVoteReply reply) {
@@ -438,7 +478,7 @@ public final class ParticipationGuard {
     RaftWire.OfGroup annotate(String dest, RaftWire.OfGroup message) {
         return switch (message) {
             case RaftPreVote it ->
-                new RaftPreVote(it.group(), it.term(), it.last(), it.id(), null, roster.floorOf(dest));
+                new RaftPreVote(it.group(), it.term(), it.last(), it.id(), null, roster.floorOf(dest), null);
             case RaftPreVoteReply it ->
                 new RaftPreVoteReply(it.group(), it.term(), it.granted(), here(dest, null), it.id());
             default -> message;

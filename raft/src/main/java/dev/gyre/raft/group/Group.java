@@ -38,6 +38,7 @@ import dev.gyre.raft.proposal.AdmissionControl;
 import dev.gyre.raft.proposal.BatchThrottle;
 import dev.gyre.raft.proposal.ProposalRouter;
 import dev.gyre.raft.shared.EventLoop;
+import dev.gyre.raft.shared.FoundingRule;
 import dev.gyre.raft.shared.LogMemoryBudget;
 import dev.gyre.raft.shared.SharedResources;
 import dev.gyre.raft.storage.LogStorage;
@@ -446,6 +447,11 @@ public final class Group<E> implements JoiningReplica<E> {
     /** See {@link GroupInternals#number}. */
     long number() {
         return running().filter.groupNumber();
+    }
+
+    /** Returns the rule by which this node may found further groups, if this is its main group. */
+    public FoundingRule ruleForFurtherGroups() {
+        return running == null ? new FoundingRule.Postponed() : running.filter.ruleForFurtherGroups();
     }
 
     /** Returns why this node has to send its clients elsewhere, if it has to. */

@@ -80,7 +80,7 @@ final class GroupLogs {
 
         /** Returns whether the group is durable and has files of a log. */
         boolean exists() {
-            return options.durability().isDurable() && files().list().stream().anyMatch(LogFileNames::isOfLog);
+            return options.durability().isDurable() && GroupLogs.this.exists(options.group());
         }
 
         /** Deletes the files of a log that holds nothing, and that the caller has closed. */
@@ -104,6 +104,11 @@ final class GroupLogs {
     /** Returns the log of a group, without opening it. */
     <E> Log<E> of(RaftOptions<E> options) {
         return new Log<>(options);
+    }
+
+    /** Returns whether the folder has files of a group's log, whether or not the group has been added. */
+    boolean exists(String group) {
+        return journal().of(group).list().stream().anyMatch(LogFileNames::isOfLog);
     }
 
     /** Returns the logs in the folder. */

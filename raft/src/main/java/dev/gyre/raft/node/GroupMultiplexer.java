@@ -16,7 +16,6 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.group.Group;
-import dev.gyre.raft.shared.ClusterState;
 import dev.gyre.raft.shared.EventLoop;
 import dev.gyre.raft.shared.GroupCensus;
 import dev.gyre.raft.shared.MessageSizeLimit;
@@ -26,7 +25,6 @@ import dev.gyre.raft.wire.RaftWire.Beat;
 import dev.gyre.raft.wire.RaftWire.RaftBeats;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeatAck;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,6 +49,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
 
     private final NodeContext<RaftWire, Runnable> node;
     private final RaftFlags flags;
+    private final FoundingPolicy foundingPolicy;
     private final SharedResources shared;
     private final GroupLogs logs;
     private final LeaderBalancer balancer;
@@ -74,11 +73,11 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
     private final Map<String, Integer> deletions = new TreeMap<>();
 
     private boolean hasResumedDeletions;
-    private boolean isStarting = true;
 
     private GroupMultiplexer(NodeContext<RaftWire, Runnable> node, int manyGroups) {
         this.node = node;
         this.flags = RaftFlags.in(node.arguments());
+        this.foundingPolicy = new FoundingPolicy(flags.clusterState());
         this.shared = SharedResources.create(node, new GroupCensus(manyGroups), this::flush);
         this.logs = new GroupLogs(node::storage, shared.loop(), shared.census(), shared.memoryBudget());
         this.balancer = new LeaderBalancer(shared.loop(), node::nodeIds);
@@ -87,9 +86,8 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         this.absentGroups = new AbsentGroups(node::nowNanos);
         this.shutdown = new ShutdownSequence(node.timers(), this::shutDown);
         node.beforeEnd(shutdown);
-        if (flags.clusterState() != ClusterState.UNSTATED) {
-            node.timers().after(Duration.ZERO, () -> isStarting = false);
-        }
+        // The signals of a factory are handled when it returns, before any timer, message or call of another thread.
+        shared.loop().signal(foundingPolicy::started);
         Arrivals.of(node).listen(peer -> shared.loop().runVital(() -> arriving(peer)));
     }
 
@@ -167,13 +165,12 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         var signals = service.vitalSignals();
         Consumer<RaftEvent<E>> events = event -> signals.send(toSignal.apply(event));
         var members = options.members().orElseGet(() -> Membership.of(node.nodeIds()));
-        // A group that the service adds later is created by a decision of the running cluster.
-        var state = isStarting ? flags.clusterState() : ClusterState.UNSTATED;
         var name = options.group();
         if (options.durability().isDurable()) {
             resumeDeletions();
         }
-        var resources = shared.forGroup(name, absentGroups.added(name), state);
+        var resources =
+                shared.forGroup(name, absentGroups.added(name), foundingPolicy.clusterState(), foundingPolicy.rule());
         var group = new Group<>(options, resources, events, this::leadershipChanged);
         var added = new HostedGroup<>(group, resources, logs.of(options), members);
         try {
@@ -198,6 +195,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         var group = added.group();
         groups.put(group.name(), group);
         hosted.put(group.name(), added);
+        foundingPolicy.added(group);
         shared.census().addGroup();
         balancer.add(group.name(), new BalancedGroup(group));
         logs.groupsChanged();
@@ -231,6 +229,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             return queues.enqueue(name, () -> Promise.of(new Outcome.Ok<>(false)));
         }
         groups.remove(name);
+        foundingPolicy.removed(name);
         shared.census().removeGroup();
         balancer.remove(name);
         logs.groupsChanged();
@@ -267,6 +266,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
 
     /** See {@code RaftGroups.storedNames}. */
     public List<String> storedNames() {
+        foundingPolicy.folderListed();
         resumeDeletions();
         return logs.stored().groups().stream()
                 .filter(name -> !deletions.containsKey(name))
@@ -427,6 +427,13 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
             return target.receive(src, message);
         }
         boolean isMember = node.peers().isMember(src);
+        if (message instanceof RaftWire.RaftPreVote request
+                && request.needsAll() != null
+                && !logs.exists(request.group())) {
+            node.network()
+                    .send(src, request.replyWithoutLog(shared.foundingTerm().get(), RaftWire.Founding.NO));
+            return isMember;
+        }
         boolean hasLog = message instanceof RaftWire.Identified identified && identified.id() != null;
         if (isMember && absentGroups.addressed(message.group(), hasLog)) {
             log.warn(

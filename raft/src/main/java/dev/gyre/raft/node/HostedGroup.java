@@ -54,7 +54,14 @@ final class HostedGroup<E> {
         this.members = mayFound ? members : Membership.NONE;
         this.join = group.options().isAdmitting()
                 ? new JoinProtocol<>(
-                        resources.node(), resources.loop(), group.options(), members, mayFound, group, log::open)
+                        resources.node(),
+                        resources.loop(),
+                        group.options(),
+                        members,
+                        mayFound,
+                        resources.foundingRule(),
+                        group,
+                        log::open)
                 : null;
     }
 

@@ -5,12 +5,14 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.health.Health;
 import dev.gyre.raft.wire.RaftWire;
+import java.util.function.Supplier;
 
 /**
  * The resources that a node provides to each of its groups. A group passes on only what each collaborator needs.
  *
  * @param isKnownElsewhere whether other nodes may have a log of the group for which these resources were made
  * @param clusterState whether the group may be founded
+ * @param foundingRule returns the evidence that founding the group currently requires
  */
 public record SharedResources(
         NodeContext<RaftWire, Runnable> node,
@@ -26,7 +28,8 @@ public record SharedResources(
         FoundingTerm foundingTerm,
         long nodeStartNanos,
         boolean isKnownElsewhere,
-        ClusterState clusterState) {
+        ClusterState clusterState,
+        Supplier<FoundingRule> foundingRule) {
 
     /**
      * Creates the resources of a node that is starting.
@@ -51,11 +54,12 @@ public record SharedResources(
                 new FoundingTerm(),
                 node.nowNanos(),
                 false,
-                ClusterState.UNSTATED);
+                ClusterState.UNSTATED,
+                FoundingRule.Majority::new);
     }
 
     /** Returns the resources for one group, with timers and meters that can be removed when the group is stopped. */
-    public SharedResources forGroup(String group, boolean isKnown, ClusterState state) {
+    public SharedResources forGroup(String group, boolean isKnown, ClusterState state, Supplier<FoundingRule> rule) {
         var own = isProbed() ? new GroupMonitoring(monitoring, group) : monitoring;
         return new SharedResources(
                 node,
@@ -71,7 +75,8 @@ public record SharedResources(
                 foundingTerm,
                 nodeStartNanos,
                 isKnown,
-                state);
+                state,
+                rule);
     }
 
     /** Returns whether anybody can ask if the node is ready: it is on a network, or in a simulation. */

@@ -52,6 +52,8 @@ public sealed interface RaftWire {
      * @param inquiry present if the sender is not campaigning but asks about the group; identifies its incarnation.
      *     Nodes of older releases answer an inquiry as they answer any pre-vote
      * @param floor the least that the sender knows the receiver to have stored
+     * @param needsAll present in an inquiry that a node is to answer even if it has not added the group, provided that it
+     *     has no files of it. Nodes of older releases answer only once they have added the group
      */
     record RaftPreVote(
             String group,
@@ -59,8 +61,16 @@ public sealed interface RaftWire {
             Position last,
             @Nullable Long id,
             @Nullable Long inquiry,
-            Roster.@Nullable Floor floor)
-            implements Identified {}
+            Roster.@Nullable Floor floor,
+            @Nullable Boolean needsAll)
+            implements Identified {
+        /** Returns the reply of a node that has no log of the group, and would found it in {@code foundingTerm}. */
+        public RaftPreVoteReply replyWithoutLog(long foundingTerm, Founding founding) {
+            var view = new View(inquiry, Membership.NONE, 0, Map.of(), false, false, true, founding, Roster.Floor.NONE);
+            return new RaftPreVoteReply(
+                    group, inquiry == null ? 0 : foundingTerm, false, new Here(Position.START, false, view), null);
+        }
+    }
 
     /**
      * See {@link dev.gyre.raft.core.Message.PreVoteReply}.

@@ -39,7 +39,8 @@ public record WireMessages<E>(String group, EntryCodec<E> codec) {
     public RaftWire.OfGroup toWire(Message<Proposal<E>> message, @Nullable Long id, @Nullable Roster roster) {
         long term = message.term();
         return switch (message) {
-            case Message.RequestPreVote<Proposal<E>> it -> new RaftPreVote(group, term, it.last(), id, null, null);
+            case Message.RequestPreVote<Proposal<E>> it ->
+                new RaftPreVote(group, term, it.last(), id, null, null, null);
             case Message.PreVoteReply<Proposal<E>> it -> new RaftPreVoteReply(group, term, it.granted(), null, id);
             case Message.RequestVote<Proposal<E>> it -> new RaftVote(group, term, it.last(), it.isTransfer(), id);
             case Message.VoteReply<Proposal<E>> it -> new RaftVoteReply(group, term, it.granted());

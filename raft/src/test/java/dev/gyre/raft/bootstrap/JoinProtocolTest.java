@@ -9,6 +9,7 @@ import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.PersistedState;
 import dev.gyre.raft.core.Status;
+import dev.gyre.raft.shared.FoundingRule;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.raft.storage.LogStorage;
 import dev.gyre.raft.storage.MemoryLog;
@@ -35,6 +36,7 @@ class JoinProtocolTest {
             RaftOptions.of(EntryCodec.bytes()).admitting(),
             founders,
             true,
+            FoundingRule.Majority::new,
             new Replica(),
             MemoryLog::new);
     private long incarnation;
