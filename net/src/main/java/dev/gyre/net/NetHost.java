@@ -80,7 +80,7 @@ public final class NetHost implements NetworkHost {
     private static <M, S> int serve(Class<M> payloads, ServiceFactory<M, S> factory, NodeConfig config) {
         var parser = new SettingsParser(config);
         var settings = parser.settings();
-        var node = start(settings, parser.options(), payloads, factory);
+        var node = start(settings, parser.options(), payloads, config.checking(factory));
         ShutdownSignals.handle(() -> {
             if (!node.stop(settings.stopTimeout())) {
                 Runtime.getRuntime().halt(StdioHost.EXIT_FAILED);
@@ -123,7 +123,7 @@ public final class NetHost implements NetworkHost {
 
     private static <M, S> NetNode<M, S> start(
             NetSettings settings, NetOptions options, Class<M> payloads, ServiceFactory<M, S> factory) {
-        var node = NetNode.start(settings, options, payloads, factory);
+        var node = NetNode.launch(settings, options, payloads, factory);
         if (settings.isInsecure()) {
             log.warn(
                     "{} runs with --insecure: unless it has certificates, anyone who can reach {} can pose as a peer",

@@ -5,13 +5,18 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.host.NodeConfig;
 import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.host.NodeRuntime;
+import dev.gyre.net.host.SettingsParser;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node that runs inside an application and communicates over TCP. It executes one {@link Service}, connects to its
@@ -48,6 +53,8 @@ import java.util.function.Supplier;
  * @param <S> the type of the service's local signals, or {@code Void} if it has none
  */
 public final class NetNode<M, S> implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NetNode.class);
+
     private final NodeRuntime<M, S> runtime;
     private final Duration stopTimeout;
 
@@ -57,7 +64,8 @@ public final class NetNode<M, S> implements AutoCloseable {
     }
 
     /**
-     * Starts a node with {@link NetOptions#DEFAULT}, and so without client authentication. See {@link
+     * Starts a node with {@link NetOptions#DEFAULT}, and so without client authentication unless its
+     * {@linkplain NetSettings#withArguments arguments} ask for it. See {@link
      * #start(NetSettings, NetOptions, Class, ServiceFactory)} for details.
      *
      * @param payloads the sealed interface of the service's messages
@@ -85,6 +93,16 @@ public final class NetNode<M, S> implements AutoCloseable {
      *     exception is the cause
      */
     public static <M, S> NetNode<M, S> start(
+            NetSettings settings, NetOptions options, Class<M> payloads, ServiceFactory<M, S> factory) {
+        var config = NodeConfig.ofEmbedded(settings.arguments(), System.getenv());
+        Consumer<String> warnings = warning -> log.warn("{}: {}", settings.nodeId(), warning);
+        config.check().forEach(warnings);
+        var parser = SettingsParser.ofEmbedded(config, warnings);
+        return launch(parser.applyTo(settings), parser.applyTo(options), payloads, config.checking(factory));
+    }
+
+    /** Starts a node whose flags have already been applied to its settings and options. */
+    static <M, S> NetNode<M, S> launch(
             NetSettings settings, NetOptions options, Class<M> payloads, ServiceFactory<M, S> factory) {
         NettyVersion.check();
         var types = PayloadTypes.of(payloads).requireWire();

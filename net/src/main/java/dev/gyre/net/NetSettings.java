@@ -167,7 +167,15 @@ public record NetSettings(
                 nodeId, cluster, listen, peers, Optional.of(path), arguments, http, tls, isInsecure, stopTimeout);
     }
 
-    /** Returns a copy with the arguments that the service finds in {@link dev.gyre.core.NodeContext#arguments}. */
+    /**
+     * Returns a copy with the arguments that the service finds in {@link dev.gyre.core.NodeContext#arguments}. They may be
+     * the application's whole command line.
+     *
+     * <p>When the node starts, Gyre's flags among them, such as {@code --auth-tokens} and {@code --data-dir}, set what the
+     * program has left at its default in these settings and in {@link NetOptions}. They never change the node's id, its
+     * cluster, its peers or its addresses. A flag that cannot take effect is logged as a warning, or refused if it concerns
+     * security. To keep a flag of the application's own from Gyre, add {@code --service-flags=NAME}.
+     */
     public NetSettings withArguments(List<String> words) {
         return new NetSettings(nodeId, cluster, listen, peers, folder, words, http, tls, isInsecure, stopTimeout);
     }

@@ -129,8 +129,8 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
     }
 
     /**
-     * Starts a replica on the network, without client authentication. See
-     * {@link #start(NetSettings, NetOptions, ReplicaSpec)}.
+     * Starts a replica on the network, without client authentication unless its
+     * {@linkplain NetSettings#withArguments arguments} ask for it. See {@link #start(NetSettings, NetOptions, ReplicaSpec)}.
      */
     public static <C, R, S extends Machine<C, R>> Replica<C, R, S> start(
             NetSettings settings, ReplicaSpec<C, R, S> spec) {
@@ -183,6 +183,9 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      * group is founded by the node's peers, unless the node was started with {@code --join}. Members are added and
      * removed for each group separately. Closing the result stops only that group at this node, and keeps its files.
      * Closing the node's first replica stops all its groups.
+     *
+     * <p>A node that has entered the cluster on an empty folder may have lost the group's log. It helps to found the group
+     * only after all founders and all members of the main group have reported that they have no log of it.
      *
      * @param name 1 to 64 ASCII letters, digits, {@code _} and {@code -}, other than {@code raft}
      * @return the replica of that group. Other programs reach it with {@link Cluster#withGroup}.

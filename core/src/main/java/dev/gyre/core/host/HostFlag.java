@@ -110,6 +110,16 @@ enum HostFlag {
         return this == CLUSTER_STATE || key.startsWith("raft-");
     }
 
+    /** Returns whether a node that ignored this setting would be less protected than its operator believes. */
+    boolean isForSecurity() {
+        return key.startsWith("tls-") || key.startsWith("auth-");
+    }
+
+    /** Returns whether ignoring this setting could expose the node, or let it found a second group. */
+    boolean isCritical() {
+        return isForSecurity() || this == CLUSTER_STATE;
+    }
+
     /** Returns the name in a configuration file, such as {@code data-dir}. */
     String key() {
         return key;

@@ -16,7 +16,8 @@ import java.util.TreeSet;
  * <p>The host cannot know the flags of a service that parses its own arguments, and {@code --nodes} or {@code --mode}
  * may well be among them. A flag is therefore refused only on strong evidence: the host flag that it resembles is not
  * set, and it differs from it either in case and punctuation alone, or by one letter while its value has the right
- * form. Weaker evidence gives a warning.
+ * form. Weaker evidence gives a warning. The command line of an embedded node belongs to its application, so there only
+ * the misspellings of {@linkplain HostFlag#isCritical critical} flags are refused.
  */
 final class IgnoredSettings {
     /** The flags whose misspellings matter although the node does not listen. */
@@ -26,16 +27,18 @@ final class IgnoredSettings {
     private final Set<HostFlag> given;
     private final Set<String> own;
     private final boolean isNetwork;
+    private final boolean isEmbedded;
     private final List<String> warnings = new ArrayList<>();
 
     /**
      * @param given the settings that have a value
      * @param own the flags that are known to be the service's
      */
-    IgnoredSettings(Set<HostFlag> given, Set<String> own, boolean isNetwork) {
+    IgnoredSettings(Set<HostFlag> given, Set<String> own, boolean isNetwork, boolean isEmbedded) {
         this.given = given;
         this.own = own;
         this.isNetwork = isNetwork;
+        this.isEmbedded = isEmbedded;
     }
 
     /**
@@ -46,6 +49,7 @@ final class IgnoredSettings {
      */
     List<String> check(List<String> arguments, Map<String, String> environment) {
         boolean hasPeers = environment.containsKey(HostFlag.PEERS.variable());
+        Optional<String> securityFlag = Optional.empty();
         for (int i = 0; i < arguments.size(); i++) {
             var argument = Argument.at(arguments, i);
             if (!argument.isDashed() || own.contains(argument.name())) {
@@ -59,11 +63,18 @@ final class IgnoredSettings {
                         + flag.value().label() + ", and passes it to the service" + advice(argument.name()));
             } else if (flag == HostFlag.PEERS) {
                 hasPeers |= argument.fits(flag);
+            } else if (!isNetwork && flag.isForSecurity()) {
+                securityFlag = Optional.of(flag.flag());
             }
         }
         checkVariables(environment.keySet());
         if (!isNetwork) {
             checkNotListening(hasPeers);
+        }
+        if (securityFlag.isPresent()) {
+            throw new IllegalArgumentException("--listen is missing: " + securityFlag.get()
+                    + " protects only a node on the network. Set --listen HOST:PORT, or remove the flag"
+                    + advice(securityFlag.get()));
         }
         return warnings;
     }
@@ -71,13 +82,15 @@ final class IgnoredSettings {
     private void checkSpelling(Argument argument, List<String> arguments) {
         for (var flag : HostFlag.values()) {
             int distance = Spelling.distance(argument.name(), flag.flag());
-            if (distance > 1 || !(isNetwork || WITHOUT_NETWORK.contains(flag))) {
+            boolean mayRefuse = isEmbedded ? flag.isCritical() : isNetwork || WITHOUT_NETWORK.contains(flag);
+            boolean isLikely = Spelling.isSlip(argument.name(), flag.flag()) || flag == HostFlag.JOIN;
+            if (distance > 1 || !(mayRefuse || isLikely)) {
                 continue;
             }
             boolean isSet = given.contains(flag) || arguments.contains(flag.flag());
             boolean fits = argument.fits(flag)
                     && (flag.value() != HostFlag.Value.NONE || argument.next().isEmpty());
-            if (!isSet && (distance == 0 || fits)) {
+            if (mayRefuse && !isSet && (distance == 0 || fits)) {
                 throw new IllegalArgumentException("unknown flag " + argument.name() + "; did you mean " + flag.flag()
                         + "? If it is the service's own flag, add --service-flags=" + argument.name());
             }
@@ -88,8 +101,8 @@ final class IgnoredSettings {
         }
     }
 
-    private static String advice(String name) {
-        return "; if that is intended, add --service-flags=" + name;
+    static String advice(String name) {
+        return "; if it is the service's own flag, add --service-flags=" + name;
     }
 
     /** Only warns, since other software sets such variables too: Kubernetes does for a service named gyre. */

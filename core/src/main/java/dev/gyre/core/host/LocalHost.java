@@ -127,7 +127,7 @@ public final class LocalHost implements AutoCloseable {
      * @throws IllegalStateException if the node is already running, the factory throws, or the host is closed
      */
     public <M, S> void start(String id, Class<M> payloads, ServiceFactory<M, S> factory, String... arguments) {
-        awaitReady(begin(id, new NodeLaunchSpec<>(PayloadTypes.of(payloads), factory, List.of(arguments))));
+        awaitReady(begin(id, program(payloads, factory, List.of(arguments))));
     }
 
     /**
@@ -146,9 +146,17 @@ public final class LocalHost implements AutoCloseable {
      * @throws IllegalStateException if a node is already running, the factory throws, or the host is closed
      */
     public <M, S> void startAll(Class<M> payloads, ServiceFactory<M, S> factory, String... arguments) {
-        var program = new NodeLaunchSpec<>(PayloadTypes.of(payloads), factory, List.of(arguments));
+        var program = program(payloads, factory, List.of(arguments));
         var nodes = nodeIds.stream().map(id -> begin(id, program)).toList();
         nodes.forEach(LocalHost::awaitReady);
+    }
+
+    private static <M, S> NodeLaunchSpec<M, S> program(
+            Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
+        return new NodeLaunchSpec<>(
+                PayloadTypes.of(payloads),
+                NodeConfig.checkingArguments(arguments, factory, UnreadFlags::log),
+                arguments);
     }
 
     /**

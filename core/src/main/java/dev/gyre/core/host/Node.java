@@ -117,7 +117,7 @@ public final class Node {
     }
 
     private static <M, S> StdioHost<M, S> host(Class<M> payloads, ServiceFactory<M, S> factory, NodeConfig config) {
-        var host = new StdioHost<>(payloads, factory, config.serviceArguments());
+        var host = new StdioHost<>(payloads, config, factory);
         return config.value(DATA_DIR).map(Path::of).map(host::dataIn).orElse(host);
     }
 

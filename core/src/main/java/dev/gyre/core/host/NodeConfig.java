@@ -1,5 +1,7 @@
 package dev.gyre.core.host;
 
+import dev.gyre.core.Internal;
+import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.HostFlag.Scope;
 import dev.gyre.core.host.HostFlag.Value;
 import java.io.File;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * The host's settings for a node that runs as a process. Each comes from a flag, else from a {@code GYRE_*} variable,
@@ -45,17 +48,29 @@ public final class NodeConfig {
     private final List<String> serviceArguments = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final boolean isNetwork;
+    private final boolean isEmbedded;
     private final boolean isHelp;
 
     /** @param declared the flags that the service has read with {@link Flags} */
     NodeConfig(List<String> words, Map<String, String> environment, Set<String> declared) {
+        this(words, environment, declared, false);
+    }
+
+    private NodeConfig(List<String> words, Map<String, String> environment, Set<String> declared, boolean isEmbedded) {
+        this.isEmbedded = isEmbedded;
         this.words = List.copyOf(words);
         this.environment = environment;
         this.declared = declared;
         find(HostFlag.SERVICE_FLAGS, words, environment).ifPresent(this::list);
+        if (isEmbedded) {
+            listed.addAll(declared); // no flag is reserved for the host
+        }
         boolean isOwnConfig = listed.contains(NetworkHost.CONFIG);
-        isNetwork = listens(isOwnConfig ? without(HostFlag.CONFIG, words) : words, environment);
-        isHelp = words.contains("--help") && !listed.contains("--help") && (isNetwork || !declared.contains("--help"));
+        isNetwork = isEmbedded || listens(isOwnConfig ? without(HostFlag.CONFIG, words) : words, environment);
+        isHelp = !isEmbedded
+                && words.contains("--help")
+                && !listed.contains("--help")
+                && (isNetwork || !declared.contains("--help"));
         if (!isHelp) {
             var entries = entries();
             entries.stream()
@@ -82,6 +97,54 @@ public final class NodeConfig {
     /** Reads the settings as {@link #read(String...)} does, with the given environment. */
     public static NodeConfig read(List<String> arguments, Map<String, String> environment) {
         return new NodeConfig(arguments, environment, Set.of());
+    }
+
+    /**
+     * Reads the settings among the arguments of a node that an application starts on the network. The application may
+     * have flags of the same names, so a malformed one is refused only if it concerns security. Variables are not read,
+     * because a process may have several nodes, but {@link #check} reports them.
+     *
+     * @hidden
+     * @since 0.4.0
+     */
+    @Internal
+    public static NodeConfig ofEmbedded(List<String> arguments, Map<String, String> environment) {
+        var config = new NodeConfig(arguments, Map.of(), Flags.declared(), true);
+        for (var flag : HostFlag.values()) {
+            if (environment.containsKey(flag.variable())
+                    && find(flag, arguments, Map.of()).isEmpty()) {
+                config.warnings.add("a node that an application starts does not read the variable " + flag.variable()
+                        + "; set the value in the program, or pass " + flag.flag() + " to NetSettings.withArguments");
+            }
+        }
+        return config;
+    }
+
+    /**
+     * Returns a factory for a host that takes no settings from the arguments. It reports the library's flags that
+     * nothing has read to {@code warnings}, and throws for those that concern security.
+     *
+     * @hidden
+     * @since 0.4.0
+     */
+    @Internal
+    public static <M, S> ServiceFactory<M, S> checkingArguments(
+            List<String> arguments, ServiceFactory<M, S> factory, Consumer<String> warnings) {
+        var listed = find(HostFlag.SERVICE_FLAGS, arguments, Map.of())
+                .map(NodeConfig::flagsIn)
+                .orElse(Set.of());
+        return new UnreadFlags(List.copyOf(arguments), listed, false).after(factory, warnings);
+    }
+
+    /**
+     * Returns a factory that also logs the flags of Raft, replicas and jobs that nothing in the service has read.
+     *
+     * @hidden
+     * @since 0.4.0
+     */
+    @Internal
+    public <M, S> ServiceFactory<M, S> checking(ServiceFactory<M, S> factory) {
+        return new UnreadFlags(serviceArguments(), listed, true).after(factory, UnreadFlags::log);
     }
 
     /** Reads the settings. If they are wrong, prints the reason to standard error and exits with code 2. */
@@ -145,11 +208,14 @@ public final class NodeConfig {
      *
      * @return warnings about those that may be intended
      * @throws IllegalArgumentException for one that is almost certainly a mistake
+     * @hidden
+     * @since 0.4.0
      */
-    List<String> check() {
+    @Internal
+    public List<String> check() {
         var own = new HashSet<>(declared);
         own.addAll(listed);
-        var ignored = new IgnoredSettings(settings.keySet(), own, isNetwork);
+        var ignored = new IgnoredSettings(settings.keySet(), own, isNetwork, isEmbedded);
         var all = new ArrayList<>(warnings);
         all.addAll(ignored.check(serviceArguments, environment));
         return all;
@@ -197,9 +263,15 @@ public final class NodeConfig {
     }
 
     private void list(String names) {
+        listed.addAll(flagsIn(names));
+    }
+
+    private static Set<String> flagsIn(String names) {
+        var flags = new HashSet<String>();
         for (var name : names.split(",", -1)) {
-            listed.add(name.strip().startsWith("-") ? name.strip() : "--" + name.strip());
+            flags.add(name.strip().startsWith("-") ? name.strip() : "--" + name.strip());
         }
+        return flags;
     }
 
     /** Returns the entries of the configuration file, or none if {@code --config} seems to be the service's flag. */
@@ -209,6 +281,9 @@ public final class NodeConfig {
         var file = flagged.or(() -> find(HostFlag.CONFIG, List.of(), environment));
         if (file.isEmpty() || file.get().isEmpty()) {
             return List.of();
+        }
+        if (isEmbedded) {
+            return embeddedEntries(file.get());
         }
         if (isNetwork || flagged.isEmpty()) {
             return ConfigFile.read(path(file.get()));
@@ -226,6 +301,34 @@ public final class NodeConfig {
         boolean isForHost = 2 * known.size() > entries.size()
                 && known.stream().anyMatch(Set.of("node", "listen", "peers")::contains);
         return isForHost ? entries : List.of();
+    }
+
+    /** Returns all entries of a file that has only the host's settings, and the critical ones of any other. */
+    private List<ConfigFile.Entry> embeddedEntries(String file) {
+        var advice = IgnoredSettings.advice(NetworkHost.CONFIG);
+        List<ConfigFile.Entry> entries;
+        try {
+            entries = ConfigFile.read(path(file));
+        } catch (IllegalArgumentException unreadable) {
+            warnings.add("the host ignores --config: " + unreadable.getMessage() + advice);
+            return List.of();
+        }
+        var foreign = entries.stream()
+                .filter(entry -> HostFlag.of("--" + entry.key())
+                        .filter(flag -> flag.scope() != Scope.SERVICE
+                                && (flag.value() == Value.NONE || flag.value().fits(entry.value())))
+                        .isEmpty())
+                .findFirst();
+        if (foreign.isEmpty()) {
+            return entries;
+        }
+        warnings.add(foreign.get().where()
+                + " is not a valid setting of the host, which therefore takes only cluster-state and the"
+                + " settings for security from --config. Correct the line" + advice);
+        return entries.stream()
+                .filter(entry -> HostFlag.settings().stream()
+                        .anyMatch(flag -> flag.isCritical() && Spelling.distance(entry.key(), flag.key()) == 0))
+                .toList();
     }
 
     private void readFile(List<ConfigFile.Entry> entries) {
@@ -281,10 +384,21 @@ public final class NodeConfig {
                 case SHARED -> isNetwork && !declared.contains(flag.flag()) && argument.fits(flag);
                 case SERVICE -> false;
             };
-            if (flag.scope() == Scope.SERVICE) {
+            if (isEmbedded) {
+                serviceArguments.addAll(own);
+            } else if (flag.scope() == Scope.SERVICE) {
                 serviceArguments.addAll(separated(flag, argument).orElse(own));
             } else if (!isHosts || flag.scope() == Scope.SHARED) {
                 serviceArguments.addAll(own);
+            }
+            if (isHosts
+                    && isEmbedded
+                    && !flag.isForSecurity()
+                    && (seen.contains(flag)
+                            || argument.valueFor(flag).orElse("").isEmpty())) {
+                warnings.add("the host ignores " + flag.flag() + " where it is repeated or has no value. Give it once"
+                        + IgnoredSettings.advice(flag.flag()));
+                continue;
             }
             if (isHosts && !seen.add(flag) && flag.value() != Value.NONE) {
                 throw new IllegalArgumentException(flag.flag() + " is given twice; remove one");
@@ -349,6 +463,9 @@ public final class NodeConfig {
             return setting;
         }
         var path = expand(setting.value());
+        if (isEmbedded) {
+            return new Setting(path, setting.literal(), setting.origin()); // the program may have chosen another path
+        }
         if (flag == HostFlag.DATA_DIR) {
             var node = isNetwork ? value(NetworkHost.NODE).orElse("") : "";
             path = DataFolder.choose(path, setting.literal(), node, warnings::add);

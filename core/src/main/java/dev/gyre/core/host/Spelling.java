@@ -21,6 +21,11 @@ final class Spelling {
                 .min(Comparator.comparingInt(name -> distance(word, name)));
     }
 
+    /** Returns whether {@code word} is so close to {@code name} that it is unlikely to mean something else. */
+    static boolean isSlip(String word, String name) {
+        return distance(word, name) <= (letters(name).length() < LONG_NAME ? 0 : 1);
+    }
+
     /** Returns the number of insertions, deletions, substitutions and swaps of neighbours between two names. */
     static int distance(String first, String second) {
         var a = letters(first);

@@ -71,7 +71,16 @@ public final class StdioHost<M, S> {
      *     component that cannot be represented in JSON
      */
     public StdioHost(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
-        this.program = new NodeLaunchSpec<>(PayloadTypes.of(payloads).requireWire(), factory, List.copyOf(arguments));
+        this.program = new NodeLaunchSpec<>(
+                PayloadTypes.of(payloads).requireWire(),
+                NodeConfig.checkingArguments(arguments, factory, UnreadFlags::log),
+                List.copyOf(arguments));
+    }
+
+    /** Creates the host of a process, whose settings have been checked. */
+    StdioHost(Class<M> payloads, NodeConfig config, ServiceFactory<M, S> factory) {
+        this.program = new NodeLaunchSpec<>(
+                PayloadTypes.of(payloads).requireWire(), config.checking(factory), config.serviceArguments());
     }
 
     /**

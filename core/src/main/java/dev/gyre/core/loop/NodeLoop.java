@@ -95,7 +95,7 @@ public final class NodeLoop {
         this.members = new MemberDirectory(port, this::current);
         this.nodeId = nodeId;
         this.nodeIds = List.copyOf(nodeIds);
-        this.arguments = List.copyOf(arguments);
+        this.arguments = new ServiceArguments(arguments);
         this.timers = new TimerQueue(port::nowNanos, this::requireOwnThread);
         this.access = new AccessControl(port, nodeId, nodeIds, members);
         this.rejections = new RejectionLog(log, nodeId, port::nowNanos, access::isClient);

@@ -6,6 +6,7 @@ import dev.gyre.core.harness.Draws;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.harness.SecondJvm;
 import dev.gyre.core.harness.ShrinkBudget;
+import dev.gyre.core.host.NodeConfig;
 import dev.gyre.core.simulation.RecordingRandom.Action;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -75,6 +77,9 @@ public final class Simulation<M, S> {
     private final Set<FaultKind> kinds = EnumSet.copyOf(FaultKind.USUAL);
     private List<String> nodeIds = List.of("n0", "n1", "n2");
     private List<String> arguments = List.of();
+    /** The warnings about the arguments that a run has logged, so that a sweep does not repeat them. */
+    private Set<String> loggedWarnings = new ConcurrentSkipListSet<>();
+
     private Optional<Latency> latency = Optional.empty();
     private Duration chaos = Duration.ofSeconds(30);
     private Duration settle = Duration.ofSeconds(10);
@@ -446,6 +451,7 @@ public final class Simulation<M, S> {
         other.kinds.addAll(kinds);
         other.nodeIds = nodeIds;
         other.arguments = arguments;
+        other.loggedWarnings = loggedWarnings;
         other.latency = latency;
         other.chaos = chaos;
         other.settle = settle;
@@ -765,8 +771,12 @@ public final class Simulation<M, S> {
             requirePlanWithinChaos();
         }
         var parts = new ArrayList<>(services);
-        machines().forEach(id -> parts.add(new Part<>(id, payloads, factory, arguments)));
+        var warnings =
+                new ArrayList<String>(); // logged here, because the output of nodes is shown only after a failure
+        var checked = NodeConfig.checkingArguments(arguments, factory, warnings::add);
+        machines().forEach(id -> parts.add(new Part<>(id, payloads, checked, arguments)));
         cluster.start(parts);
+        warnings.stream().filter(loggedWarnings::add).forEach(log::warn);
         plans.administration().ifPresent(administration -> cluster.administer(administration, arguments));
         run.play(scenario, plans, chaos, settle);
     }

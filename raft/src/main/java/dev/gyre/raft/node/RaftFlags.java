@@ -2,6 +2,7 @@ package dev.gyre.raft.node;
 
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.loop.InvalidSetting;
+import dev.gyre.core.loop.ServiceArguments;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
@@ -53,6 +54,7 @@ final class RaftFlags {
     }
 
     private Optional<String> value(String flag) {
+        ServiceArguments.markRead(arguments, flag);
         for (int i = 0; i < arguments.size(); i++) {
             var word = arguments.get(i);
             if (word.equals(flag)) {

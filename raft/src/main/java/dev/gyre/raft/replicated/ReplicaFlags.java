@@ -2,6 +2,7 @@ package dev.gyre.raft.replicated;
 
 import dev.gyre.core.Internal;
 import dev.gyre.core.host.Flags;
+import dev.gyre.core.loop.ServiceArguments;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -55,6 +56,7 @@ public final class ReplicaFlags {
      */
     @Internal
     public static ReplicaFlags in(List<String> arguments) {
+        ServiceArguments.markRead(arguments, STATE_QUOTA);
         var quota = OptionalLong.empty();
         for (int i = 0; i < arguments.size(); i++) {
             var word = arguments.get(i);
@@ -73,6 +75,7 @@ public final class ReplicaFlags {
      * Such a node starts its group with {@link dev.gyre.raft.core.Membership#NONE}, and waits to be added.
      */
     public static boolean isJoining(List<String> arguments) {
+        ServiceArguments.markRead(arguments, JOIN);
         return arguments.contains(JOIN) || arguments.contains(JOIN + "=true");
     }
 

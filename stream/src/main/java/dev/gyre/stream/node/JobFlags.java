@@ -1,6 +1,7 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.core.host.Flags;
+import dev.gyre.core.loop.ServiceArguments;
 import dev.gyre.raft.core.Membership;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -85,6 +86,7 @@ public record JobFlags(
     }
 
     private static Optional<String> value(String flag, List<String> arguments) {
+        ServiceArguments.markRead(arguments, flag);
         int index = arguments.indexOf(flag);
         if (index >= 0) {
             return Optional.of(
