@@ -1,19 +1,14 @@
 package dev.gyre.stream.life;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import dev.gyre.testsupport.ReleaseBuilder;
 import java.io.IOException;
-import java.io.StringWriter;
 import java.net.URL;
 import java.net.URLClassLoader;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import javax.tools.StandardLocation;
-import javax.tools.ToolProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReleasedEngine extends URLClassLoader {
     private static final String COMMIT = "c6f5d1cb";
     private static final String STREAM = "dev.gyre.stream.";
+    private static final String SOURCES = "stream/src/main/java";
     private static final Path TESTS = Path.of("src/test/java/dev/gyre/stream");
 
     /** The replacements that make the simulation compile against the release. */
@@ -43,12 +39,7 @@ public final class ReleasedEngine extends URLClassLoader {
      * the release lacks.
      */
     public static ReleasedEngine of(String commit, Path folder) throws IOException, InterruptedException {
-        var classes = Files.createDirectory(folder.resolve("classes"));
-        var archive = archive(commit, folder);
-        try (var zip = FileSystems.newFileSystem(archive);
-                var files = Files.walk(zip.getPath("/"))) {
-            compile(files.filter(file -> file.toString().endsWith(".java")).toList(), archive, classes);
-        }
+        var classes = new ReleaseBuilder(commit).compileModule("stream", folder);
         return new ReleasedEngine(
                 classes.toUri().toURL(),
                 ReleasedEngine.class.getProtectionDomain().getCodeSource().getLocation());
@@ -56,26 +47,12 @@ public final class ReleasedEngine extends URLClassLoader {
 
     /** Compiles the simulation of this package, and as much of release c6f5d1cb as it uses, in an empty folder. */
     static ReleasedEngine compileIn(Path folder) throws IOException, InterruptedException {
-        var classes = Files.createDirectory(folder.resolve("classes"));
-        compile(adaptedSimulation(folder), archive(COMMIT, folder), classes);
+        var builder = new ReleaseBuilder(COMMIT);
+        builder.extract(SOURCES + "/dev", folder);
+        var classPath = System.getProperty("java.class.path");
+        var classes = builder.compile(
+                adaptedSimulation(folder), classPath, folder, "-sourcepath", SOURCES, "-Xprefer:source");
         return new ReleasedEngine(classes.toUri().toURL());
-    }
-
-    private static Path archive(String commit, Path folder) throws IOException, InterruptedException {
-        var archive = folder.resolve("sources.zip").toAbsolutePath();
-        var log = folder.resolve("git.log");
-        int code = new ProcessBuilder(
-                        "git", "-C", "..", "archive", "--output=" + archive, commit, "stream/src/main/java/dev")
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start()
-                .waitFor();
-        assertThat(code)
-                .as(
-                        "commit %s is not in this clone: run \"git fetch --unshallow\". git: %s",
-                        commit, Files.readString(log))
-                .isZero();
-        return archive;
     }
 
     private static List<Path> adaptedSimulation(Path folder) throws IOException {
@@ -94,23 +71,6 @@ public final class ReleasedEngine extends URLClassLoader {
             adapted.add(Files.writeString(folder.resolve(original.getFileName()), source));
         }
         return adapted;
-    }
-
-    private static void compile(List<Path> simulation, Path archive, Path classes) throws IOException {
-        var compiler = ToolProvider.getSystemJavaCompiler();
-        var classPath = System.getProperty("java.class.path");
-        var options = List.of(
-                "-nowarn", "-proc:none", "-parameters", "-Xprefer:source", "-d", classes.toString(), "-cp", classPath);
-        var messages = new StringWriter();
-        try (var files = compiler.getStandardFileManager(null, null, null);
-                var zip = FileSystems.newFileSystem(archive)) {
-            files.setLocationFromPaths(StandardLocation.SOURCE_PATH, List.of(zip.getPath("/stream/src/main/java")));
-            var sources = files.getJavaFileObjectsFromPaths(simulation);
-            assertThat(compiler.getTask(messages, files, null, options, null, sources)
-                            .call())
-                    .as("the simulation compiles against the release: %s", messages)
-                    .isTrue();
-        }
     }
 
     @Override
