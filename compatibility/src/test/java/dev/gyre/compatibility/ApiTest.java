@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.testsupport.Checkout;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,6 +45,7 @@ class ApiTest {
     /** The BOM has no classes. The operator is a program, whose interface {@link SchemaTest} checks. */
     private static final List<String> WITHOUT_JAVA_API = List.of("bom", "connectors/kubernetes");
 
+    @Slow
     @Test
     @Needs(Program.GIT)
     void apiOfTheLastReleaseIsIntact(@TempDir Path folder) throws Exception {

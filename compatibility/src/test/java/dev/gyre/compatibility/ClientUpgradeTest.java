@@ -8,6 +8,7 @@ import dev.gyre.examples.kv.KvMsg;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
 import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Soak;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -20,11 +21,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients and servers of different releases, on the network. */
@@ -56,17 +59,31 @@ class ClientUpgradeTest {
         }
     }
 
-    private Version released() throws Exception {
-        return Version.load("released", Release.last().jars().values(), folder);
+    private Version load(String name, Map<Artifact, Path> jars) throws IOException {
+        return Version.load(name, jars.values(), Files.createTempDirectory(folder, name));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void replicaClientWorksWithAServerOfTheOtherRelease(boolean isServerNew) throws Exception {
-        try (var released = released();
-                var current = Version.load("current", Artifact.allCurrent().values(), folder);
+    void replicaClientAndServerWorkWithThoseOfTheLastRelease(boolean isServerNew) throws Exception {
+        appendKeys(Release.last(), isServerNew);
+    }
+
+    @Soak
+    @ParameterizedTest
+    @MethodSource("dev.gyre.compatibility.Release#earlierWithReplicas")
+    void replicaClientAndServerWorkWithThoseOfAnEarlierRelease(Release release) throws Exception {
+        appendKeys(release, false);
+        appendKeys(release, true);
+    }
+
+    private void appendKeys(Release release, boolean isServerNew) throws Exception {
+        try (var released = load("released", release.jars());
+                var current = load("current", Artifact.allCurrent());
                 var server = Server.start(
-                        isServerNew ? current : released, HostedProgram.KEY_LIST_SERVER, folder.resolve("data"))) {
+                        isServerNew ? current : released,
+                        HostedProgram.KEY_LIST_SERVER,
+                        Files.createTempDirectory(folder, "data"))) {
             var address = new ByteArrayInputStream(server.address().getBytes(StandardCharsets.UTF_8));
             var out = new ByteArrayOutputStream();
             var exitCode =
@@ -78,10 +95,21 @@ class ClientUpgradeTest {
     }
 
     @Test
-    void backupOfAReleasedNodeIsRestoredThereAndAtACurrentOne() throws Exception {
+    void backupOfTheLastReleaseIsRestoredThereAndAtACurrentNode() throws Exception {
+        backUpAndRestore(Release.last());
+    }
+
+    @Soak
+    @ParameterizedTest
+    @MethodSource("dev.gyre.compatibility.Release#earlierWithReplicas")
+    void backupOfAnEarlierReleaseIsRestoredThereAndAtACurrentNode(Release release) throws Exception {
+        backUpAndRestore(release);
+    }
+
+    private void backUpAndRestore(Release release) throws Exception {
         var file = folder.resolve("backup.json");
-        try (var released = released();
-                var current = Version.load("current", Artifact.allCurrent().values(), folder)) {
+        try (var released = load("released", release.jars());
+                var current = load("current", Artifact.allCurrent())) {
             for (var version : List.of(released, current)) {
                 try (var server = Server.start(
                                 version, HostedProgram.KV_SERVER, Files.createTempDirectory(folder, "data"));

@@ -12,6 +12,7 @@ import dev.gyre.stream.handle.JobStatus;
 import dev.gyre.stream.routes.RemoteJob;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,12 +33,16 @@ class JobUpgradeTest {
     /** The stored format of the first release whose jobs can be upgraded while they run. */
     private static final int FIRST_FORMAT = 7;
 
+    /** The stored format of the first release whose jobs the current client can control. */
+    private static final int FIRST_CONTROLLED_FORMAT = 13;
+
     private final List<String> keys = new ArrayList<>();
     private int attempts;
 
     @TempDir
     private Path folder = Path.of("");
 
+    @Slow
     @Test
     void jobOfTheLastReleaseContinuesAndCountsEachRecordOnce() throws Exception {
         upgrade(Release.last());
@@ -70,7 +75,7 @@ class JobUpgradeTest {
                     "the release has taken a snapshot",
                     status -> status.path("snapshot").asLong() >= snapshot + 2);
 
-            if (release.equals(Release.last())) {
+            if (release.sample().format() >= FIRST_CONTROLLED_FORMAT) {
                 controlWithTheCurrentClient(cluster);
             }
 
@@ -102,7 +107,7 @@ class JobUpgradeTest {
         }
     }
 
-    /** Checks the client of the operator and of the {@code job} command against nodes that have no routes. */
+    /** Checks the client of the operator and of the {@code job} command against the nodes of a release. */
     private static void controlWithTheCurrentClient(StdioCluster cluster) {
         var job = new RemoteJob(
                 (message, timeout) -> CompletableFuture.completedFuture(new Outcome.Ok<>(cluster.monitor()

@@ -59,6 +59,9 @@ final class MakeRelease {
     /** The same job with its state on disk. */
     static final String WINDOWS_DISK_JOB = "windows-disk-job.zip";
 
+    /** A killed job whose state on disk has blob files. From format 17 on. */
+    static final String BLOBS_JOB = "blobs-job.zip";
+
     /** A killed job with its snapshots in a bucket, whose objects are below {@link #OBJECTS}. From format 13 on. */
     static final String BUCKET_JOB = "bucket-job.zip";
 
@@ -111,6 +114,11 @@ final class MakeRelease {
         store(release.resolve(WINDOWS_JOB), folder -> killedJob(Trends::job, folder, 100, 110, 115));
         Program windowsOnDisk = (orders, lines) -> Trends.job(orders, lines).stateIn(StateStorage.rocksDb());
         store(release.resolve(WINDOWS_DISK_JOB), folder -> killedJob(windowsOnDisk, folder, 100, 110, 115));
+        Program withBlobs = (orders, lines) -> Histories.job(orders, lines).stateIn(StateStorage.rocksDb());
+        store(release.resolve(BLOBS_JOB), folder -> killedJob(withBlobs, folder, 100, 110, 115));
+        store(release.resolve(StoredLake.ARCHIVE), StoredLake::write);
+        store(release.resolve(StoredCapture.LOADING), StoredCapture::writeLoading);
+        store(release.resolve(StoredCapture.STREAMING), StoredCapture::writeStreaming);
         store(release.resolve(BUCKET_JOB), MakeRelease::bucketJob);
         store(release.resolve(StoredFiles.ARCHIVE), StoredFiles::write);
         store(release.resolve(COMPLETE_JOB), MakeRelease::completeJob);

@@ -73,9 +73,14 @@ final class MinioBucket implements AutoCloseable {
         }
     }
 
-    /** Returns a location in the bucket. Stored keys begin with its prefix, so that must not change. */
+    /** Returns the location of snapshots. Stored keys begin with its prefix, so that must not change. */
     SnapshotLocation location() {
-        return SnapshotLocation.of("s3://" + BUCKET + "/released?endpoint=" + endpoint + "&region=us-east-1")
+        return location("released");
+    }
+
+    /** Returns the location of a prefix in the bucket. */
+    SnapshotLocation location(String prefix) {
+        return SnapshotLocation.of("s3://" + BUCKET + "/" + prefix + "?endpoint=" + endpoint + "&region=us-east-1")
                 .using(buckets);
     }
 

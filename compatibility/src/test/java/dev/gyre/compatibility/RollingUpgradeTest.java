@@ -112,6 +112,7 @@ class RollingUpgradeTest {
         }
     }
 
+    @Slow
     @Test
     void raftGroupOfTheLastReleaseLosesNoWrite() throws Exception {
         upgrade(Release.last(), HostedProgram.RAFT_KV, KvClient::new);
@@ -125,16 +126,16 @@ class RollingUpgradeTest {
     }
 
     @Slow
-    @ParameterizedTest
-    @MethodSource("releasesWithReplicas")
-    void replicaGroupAppliesEachCommandOnce(Release release) throws Exception {
-        upgrade(release, HostedProgram.KEY_LIST, ReplicaClient::open);
+    @Test
+    void replicaGroupOfTheLastReleaseAppliesEachCommandOnce() throws Exception {
+        upgrade(Release.last(), HostedProgram.KEY_LIST, ReplicaClient::open);
     }
 
-    static List<Release> releasesWithReplicas() {
-        return Release.all().stream()
-                .filter(release -> release.sample().has(StoredReplicas.ARCHIVE))
-                .toList();
+    @Soak
+    @ParameterizedTest
+    @MethodSource("dev.gyre.compatibility.Release#earlierWithReplicas")
+    void replicaGroupOfAnEarlierReleaseAppliesEachCommandOnce(Release release) throws Exception {
+        upgrade(release, HostedProgram.KEY_LIST, ReplicaClient::open);
     }
 
     private void upgrade(Release release, HostedProgram program, Function<StdioCluster, Client> connect)

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * work with it. If a test fails, make the code read the old format too, and leave the data as it is.
  */
 @Timeout(120)
+@Stored.From(Sample.Kind.RECENT)
 class StoredTest {
     @TempDir
     private Path folder = Path.of("");
@@ -173,6 +174,16 @@ class StoredTest {
         resume(archive, Trends::job, StateStorage.rocksDb());
     }
 
+    @Stored(MakeRelease.BLOBS_JOB)
+    void jobWithBlobFilesResumesOnTheHeap(Path archive) throws Exception {
+        resume(archive, Histories::job, StateStorage.heap());
+    }
+
+    @Stored(MakeRelease.BLOBS_JOB)
+    void jobWithBlobFilesResumesInRocksDb(Path archive) throws Exception {
+        resume(archive, Histories::job, StateStorage.rocksDb());
+    }
+
     private void resume(Path archive, MakeRelease.Program program, StateStorage storage) throws Exception {
         Archive.unpack(archive, folder);
         assertResumesAfterCommittedOutput(
@@ -189,6 +200,27 @@ class StoredTest {
             assertResumesAfterCommittedOutput(
                     (orders, lines) -> Cards.job(orders, lines).snapshotsIn(bucket.location()));
         }
+    }
+
+    @Slow
+    @Needs(Program.MINIO)
+    @Stored(StoredLake.ARCHIVE)
+    void bucketSourcesResumeAndStagedFilesArePublished(Path archive, @TempDir Path server) throws Exception {
+        StoredLake.verify(Archive.unpack(archive, folder), server);
+    }
+
+    @Slow
+    @Needs(Program.POSTGRES)
+    @Stored(StoredCapture.LOADING)
+    void changeCaptureResumesWithinItsInitialLoad(Path archive) throws Exception {
+        StoredCapture.verifyLoading(Archive.unpack(archive, folder));
+    }
+
+    @Slow
+    @Needs(Program.POSTGRES)
+    @Stored(StoredCapture.STREAMING)
+    void changeCaptureResumesWithinATransaction(Path archive) throws Exception {
+        StoredCapture.verifyStreaming(Archive.unpack(archive, folder));
     }
 
     @Stored(StoredFiles.ARCHIVE)

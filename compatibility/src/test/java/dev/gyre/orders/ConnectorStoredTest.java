@@ -17,11 +17,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,9 +41,10 @@ class ConnectorStoredTest {
     private Path folder = Path.of("");
 
     @Slow
-    @Test
-    void jobResumesFromTheNewestSnapshots() throws Exception {
-        assertResumes(Sample.with(MakeConnectorRelease.LOCAL).getLast());
+    @ParameterizedTest
+    @MethodSource("recentSamples")
+    void jobResumesFromRecentSnapshots(Sample sample) throws Exception {
+        assertResumes(sample);
     }
 
     @Soak
@@ -53,9 +54,12 @@ class ConnectorStoredTest {
         assertResumes(sample);
     }
 
-    static List<Sample> olderSamples() {
-        var samples = Sample.with(MakeConnectorRelease.LOCAL);
-        return samples.subList(0, samples.size() - 1);
+    static Stream<Sample> recentSamples() {
+        return Sample.with(MakeConnectorRelease.LOCAL).stream().filter(sample -> sample.kind() == Sample.Kind.RECENT);
+    }
+
+    static Stream<Sample> olderSamples() {
+        return Sample.with(MakeConnectorRelease.LOCAL).stream().filter(sample -> sample.kind() != Sample.Kind.RECENT);
     }
 
     /** Resumes the job locally and on Flink. Both share the servers, whose start takes most of the time. */
