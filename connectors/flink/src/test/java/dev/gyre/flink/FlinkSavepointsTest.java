@@ -187,7 +187,13 @@ class FlinkSavepointsTest {
 
     /** The output of the records before the savepoint is only in the archive, and must not be written again. */
     @ParameterizedTest
-    @ValueSource(strings = {"released/7/savepoint.zip", "released/8/checkpoint.zip"})
+    @ValueSource(
+            strings = {
+                "released/7/savepoint.zip",
+                "released/8/checkpoint.zip",
+                "released/17/savepoint.zip",
+                "released/17/checkpoint.zip"
+            })
     void jobsResumeFromWhatAReleaseStored(String archive) throws Exception {
         ReleasedSamples.unpack(archive, folder);
         var environment = FlinkCluster.environment(3);
