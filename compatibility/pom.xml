@@ -124,6 +124,38 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- The rules read the classes of these two modules from their folders, so Maven must build them first. -->
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-maelstrom</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.gyre</groupId>
+      <artifactId>gyre-operator</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
   </dependencies>
 
   <build>
@@ -143,6 +175,7 @@
               <testIncludes>
                 <include>dev/gyre/compatibility/*.java</include>
                 <include>dev/gyre/orders/*.java</include>
+                <include>dev/gyre/rules/*.java</include>
                 <include>com/example/v1/Ledger.java</include>
                 <include>com/example/v1/Orders.java</include>
                 <include>com/example/v1/Sales.java</include>

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.testsupport.Checkout;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ class ApiTest {
         assertCompatible(Release.last(), folder);
     }
 
-    @Soak
+    @ReleaseCheck
     @Needs(Program.GIT)
     @ParameterizedTest
     @MethodSource("dev.gyre.compatibility.Release#earlier")

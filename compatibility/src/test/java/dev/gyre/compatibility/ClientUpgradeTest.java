@@ -7,8 +7,8 @@ import dev.gyre.admin.Cluster;
 import dev.gyre.examples.kv.KvMsg;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -69,7 +69,7 @@ class ClientUpgradeTest {
         appendKeys(Release.last(), isServerNew);
     }
 
-    @Soak
+    @ReleaseCheck
     @ParameterizedTest
     @MethodSource("dev.gyre.compatibility.Release#earlierWithReplicas")
     void replicaClientAndServerWorkWithThoseOfAnEarlierRelease(Release release) throws Exception {
@@ -99,7 +99,7 @@ class ClientUpgradeTest {
         backUpAndRestore(Release.last());
     }
 
-    @Soak
+    @ReleaseCheck
     @ParameterizedTest
     @MethodSource("dev.gyre.compatibility.Release#earlierWithReplicas")
     void backupOfAnEarlierReleaseIsRestoredThereAndAtACurrentNode(Release release) throws Exception {

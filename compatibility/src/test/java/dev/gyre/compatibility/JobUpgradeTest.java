@@ -12,8 +12,8 @@ import dev.gyre.stream.handle.JobStatus;
 import dev.gyre.stream.routes.RemoteJob;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +48,7 @@ class JobUpgradeTest {
         upgrade(Release.last());
     }
 
-    @Soak
+    @ReleaseCheck
     @ParameterizedTest
     @MethodSource("earlierReleases")
     void jobOfAnEarlierReleaseContinuesAndCountsEachRecordOnce(Release release) throws Exception {

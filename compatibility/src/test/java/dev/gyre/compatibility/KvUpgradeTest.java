@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -34,7 +34,7 @@ class KvUpgradeTest {
         addOldNode(Release.last());
     }
 
-    @Soak
+    @ReleaseCheck
     @ParameterizedTest
     @MethodSource("earlierReleasesWithKv")
     void nodeOfAnEarlierReleaseJoinsFromTheSnapshotOfANewLeader(Release release) throws Exception {
@@ -51,7 +51,7 @@ class KvUpgradeTest {
                 .toList();
     }
 
-    @Soak
+    @ReleaseCheck
     @ParameterizedTest
     @MethodSource("releasesWithKv")
     void newNodeJoinsFromTheSnapshotOfAnOldLeaderAndTheOthersAreUpgraded(Release release) throws Exception {

@@ -9,8 +9,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
@@ -118,7 +118,7 @@ class RollingUpgradeTest {
         upgrade(Release.last(), HostedProgram.RAFT_KV, KvClient::new);
     }
 
-    @Soak
+    @ReleaseCheck
     @ParameterizedTest
     @MethodSource("dev.gyre.compatibility.Release#earlier")
     void raftGroupOfAnEarlierReleaseLosesNoWrite(Release release) throws Exception {
@@ -131,7 +131,7 @@ class RollingUpgradeTest {
         upgrade(Release.last(), HostedProgram.KEY_LIST, ReplicaClient::open);
     }
 
-    @Soak
+    @ReleaseCheck
     @ParameterizedTest
     @MethodSource("dev.gyre.compatibility.Release#earlierWithReplicas")
     void replicaGroupOfAnEarlierReleaseAppliesEachCommandOnce(Release release) throws Exception {

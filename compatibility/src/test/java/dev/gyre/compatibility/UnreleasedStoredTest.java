@@ -1,8 +1,8 @@
 package dev.gyre.compatibility;
 
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 
 /** Runs the tests of {@link StoredTest} with the data of the versions between releases. */
-@Soak
+@ReleaseCheck
 @Stored.From(Sample.Kind.BETWEEN_RELEASES)
 class UnreleasedStoredTest extends StoredTest {}

@@ -7,8 +7,8 @@ import dev.gyre.compatibility.Sample;
 import dev.gyre.jdbc.testing.PostgresServer;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,7 @@ class ConnectorStoredTest {
         assertResumes(sample);
     }
 
-    @Soak
+    @ReleaseCheck
     @ParameterizedTest
     @MethodSource("olderSamples")
     void jobResumesFromOlderSnapshots(Sample sample) throws Exception {

@@ -62,6 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
  * </ol>
  */
 @Timeout(300)
+@Slow
 class AccessMatrixTest {
     private static final String READ = "ok  401 ok  ok  ok  ok  ok  403";
     private static final String WRITE = "ok  401 403 ok  ok  ok  ok  403";
@@ -158,7 +159,6 @@ class AccessMatrixTest {
     }
 
     @Test
-    @Slow
     void replicaAdmitsWhomTheTableSays() throws Exception {
         var factory = ReplicaService.factory(ReplicaSpec.of(Sum.class, Sum::new));
         assertThat(observe(ReplicaProtocol.class, factory, "raft"))
@@ -176,7 +176,6 @@ class AccessMatrixTest {
     }
 
     @Test
-    @Slow
     void clusterJobAdmitsWhomTheTableSays() throws Exception {
         assertThat(observe(StreamCountNode.Msg.class, StreamCountNode::new, "job"))
                 .isEqualTo(table(List.of(RAFT, CLUSTER_JOB, STREAM_COUNT)));

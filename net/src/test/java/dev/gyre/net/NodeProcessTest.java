@@ -11,7 +11,8 @@ import dev.gyre.core.Service;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.Node;
 import dev.gyre.net.testing.LineClient;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
+import dev.gyre.testsupport.Slow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -106,6 +107,7 @@ class NodeProcessTest {
     }
 
     @Test
+    @Slow
     void nodeKeepsItsFilesAndShutsDownGracefullyOnSigterm(@TempDir Path folder) throws Exception {
         var settings = Files.writeString(folder.resolve("settings"), "listen=localhost:0\n");
         for (int run = 0; run < 2; run++) {
@@ -152,7 +154,7 @@ class NodeProcessTest {
     }
 
     @Test
-    @Soak
+    @ReleaseCheck
     void tenThousandIdleClientsAndAHundredBusyOnesAreServedInASmallHeap(@TempDir Path folder) throws Exception {
         var system = ManagementFactory.getOperatingSystemMXBean();
         assumeTrue(

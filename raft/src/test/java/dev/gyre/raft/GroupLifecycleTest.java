@@ -20,6 +20,7 @@ import dev.gyre.raft.HostValue.HostPut;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -280,6 +281,7 @@ class GroupLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 8})
+    @Slow
     void crashAtAnyMomentOfADeletionLeavesTheWholeGroupOrNothing(int others) {
         otherGroups = others;
         var results = new ArrayList<List<Long>>();

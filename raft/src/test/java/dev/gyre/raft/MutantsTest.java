@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.raft.core.CoreMutants;
 import dev.gyre.raft.session.SessionMutants;
 import dev.gyre.raft.storage.StorageMutants;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -46,7 +46,7 @@ class MutantsTest {
         }
     }
 
-    @Soak
+    @ReleaseCheck
     @ParameterizedTest
     @MethodSource("mutants")
     void everyMutantIsFound(MutantList list, Mutant mutant, @TempDir Path folder, TestReporter reporter)

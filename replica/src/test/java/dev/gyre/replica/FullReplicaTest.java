@@ -7,7 +7,7 @@ import dev.gyre.admin.AdminClient;
 import dev.gyre.admin.Cluster;
 import dev.gyre.net.NetSettings;
 import dev.gyre.testsupport.ChildProcess;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fills a replica up to its default quota, and then backs it up, restores it and restarts it in the same heap. */
-@Soak
+@ReleaseCheck
 @Timeout(600)
 class FullReplicaTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

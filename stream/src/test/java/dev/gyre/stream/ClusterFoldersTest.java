@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,6 +61,7 @@ class ClusterFoldersTest {
     }
 
     @Test
+    @Slow
     void fileAtOneNodeIsReportedAndThenSuspendsTheJob() {
         new ClusterScript(3, node -> files.counting(files.in(node.equals("n0") ? "in" : "empty"), "out"))
                 .after(Duration.ofSeconds(8), cluster -> {

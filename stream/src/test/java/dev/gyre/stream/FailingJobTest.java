@@ -116,6 +116,7 @@ class FailingJobTest {
     }
 
     @Test
+    @Slow
     void functionsBeforeAnExchangeNameTheirOperatorAndTheRecord() {
         fails(
                 flow -> flow.source("in", Sources.of("0", "x"))

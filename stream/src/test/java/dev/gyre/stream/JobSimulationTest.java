@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.util.EnumSet;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -21,6 +22,7 @@ class JobSimulationTest {
 
     @Test
     @Sweep
+    @Slow
     void outputIsExactWithoutFaults() {
         var none = EnumSet.noneOf(FaultKind.class);
         var seeds = Seeds.of(1, 5);
@@ -43,6 +45,7 @@ class JobSimulationTest {
 
     @Test
     @Sweep(weight = Sweep.DEEP)
+    @Slow
     void outputIsExactThroughPowerLossesAndFaultsAtTheLeader() {
         sweep(JobRun.Kind.LINKED.onRaft().withExtraFaults(), Seeds.of(1, 1_000).pinned(279));
     }

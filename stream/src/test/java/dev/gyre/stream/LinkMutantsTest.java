@@ -1,6 +1,6 @@
 package dev.gyre.stream;
 
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -40,7 +40,7 @@ class LinkMutantsTest {
         MUTANTS.assertFirstIsDetected(folder);
     }
 
-    @Soak
+    @ReleaseCheck
     @TestFactory
     Stream<DynamicTest> everyMutantIsDetected(@TempDir Path folder) {
         return MUTANTS.allTests(folder);

@@ -17,6 +17,7 @@ import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,6 +127,7 @@ class NewDiskTest {
 
     @Test
     @Sweep
+    @Slow
     void jobRunsOnWithExactTotalsWhileOneDiskAfterTheOtherIsLost() {
         SEEDS.forEach(seed -> {
             play(seed);
@@ -146,6 +148,7 @@ class NewDiskTest {
     }
 
     @Test
+    @Slow
     void nodeCanReplaceAndRemoveItselfButThenChangesNothing() {
         world = new JobWorld(2500, 36);
         NumbersJob.runIn(world);

@@ -69,6 +69,7 @@ class RollingUpgradeOfJobTest {
     }
 
     @Test
+    @Slow
     void refusedProgramNeverTakesOverEvenFromAMinority() {
         var renamed = Job.named("words", 8, flow -> files.count(flow, "woods", files.following("in"), "out"));
         new ClusterScript(3, node -> old)
@@ -95,6 +96,7 @@ class RollingUpgradeOfJobTest {
     }
 
     @Test
+    @Slow
     void jobReturnsToTheOldProgramIfTheNewOneFailsBeforeItsFirstSnapshot() throws IOException {
         files.append("tapped", "a");
         var failing = Job.named("words", 8, flow -> {

@@ -14,6 +14,7 @@ import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -173,6 +174,7 @@ class SnapshotAfterRestartTest {
     }
 
     @Test
+    @Slow
     void manyRestartsKeepTheFilesThatAreNeededAndNoOthers() throws Exception {
         run(plain, 1);
         for (int run = 0; run < Effort.scale(16, 64); run++) {

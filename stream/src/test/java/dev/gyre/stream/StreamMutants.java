@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * Planted bugs in the job runtime, grouped by the simulation that detects them. The first of each list also runs outside
- * the {@code soak} profile, so it should be one that fails early in its run.
+ * the release check, so it should be one that fails early in its run.
  */
 final class StreamMutants {
     /** Bugs in migration, ordering and event time, detected by rescales without node failures. */

@@ -1,7 +1,7 @@
 package dev.gyre.stream;
 
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -44,11 +44,12 @@ class StreamMutantsTest {
     }
 
     @Test
+    @Slow
     void unchangedCodePasses(@TempDir Path folder) throws Exception {
         StreamMutants.INTAKE_RESCALES.assertUnchangedCodePasses(folder);
     }
 
-    @Soak
+    @ReleaseCheck
     @TestFactory
     Stream<DynamicTest> everyMutantIsDetected(@TempDir Path folder) {
         return all().flatMap(mutants -> mutants.allTests(folder));

@@ -48,7 +48,13 @@ public record BuildReport(List<ClassResult> results, TestSettings settings) {
         var ofModule = new BuildReport(ClassResult.readAll(module, start), settings);
         if (ofModule.tests() > 0) {
             var time = Duration.between(start, Instant.now());
-            System.out.printf(Locale.ROOT, "%d:%02d  %s: %s%n", time.toMinutes(), time.toSecondsPart(), arguments[3], ofModule.counts());
+            System.out.printf(
+                    Locale.ROOT,
+                    "%d:%02d  %s: %s%n",
+                    time.toMinutes(),
+                    time.toSecondsPart(),
+                    arguments[3],
+                    ofModule.counts());
         }
         if (!reactor.finish(arguments[3])) {
             return;
@@ -93,8 +99,7 @@ public record BuildReport(List<ClassResult> results, TestSettings settings) {
                     .limit(TRACE_LINES)
                     .forEach(line -> lines.add("    " + line.substring(0, Math.min(line.length(), TRACE_WIDTH))));
         }
-        lines.add(counts()
-                + (settings.values().isEmpty() ? "" : ", with " + settings));
+        lines.add(counts() + (settings.values().isEmpty() ? "" : ", with " + settings));
         if (!maySkip && !skips().isEmpty()) {
             lines.add("This build allows no skipped tests. Follow the advice above, or add -Dgyre.maySkip=true.");
         }

@@ -5,7 +5,8 @@ package dev.gyre.testsupport;
  *
  * <p>A test names two sizes for its work, such as a number of seeds or of megabytes: a quick one for CI, and a full one
  * for the release check. The effort multiplies the quick size, up to the full one, and {@code full} selects the full size
- * of every test. A plain {@code mvn verify} has the effort {@code smoke}: the quick sizes, with a tenth of the seeds.
+ * of every test. A plain {@code mvn verify} has the effort {@code smoke}: the quick sizes, with a tenth of the seeds
+ * and trials.
  */
 public final class Effort {
     static final String PROPERTY = "gyre.effort";
@@ -18,6 +19,11 @@ public final class Effort {
     /** Returns {@code quick} times the effort, but at most {@code full}. */
     public static int scale(int quick, int full) {
         return scale(quick, full, setting());
+    }
+
+    /** Returns the number of random inputs to try, which is a tenth of {@code usual} at the effort {@code smoke}. */
+    public static int trials(int usual) {
+        return seeds(usual, usual, setting());
     }
 
     /** Returns whether every test runs at its full size. */
@@ -50,8 +56,8 @@ public final class Effort {
             return quick;
         }
         if (!effort.matches("[1-9]\\d{0,8}")) {
-            throw new IllegalArgumentException(
-                    "-D" + PROPERTY + " is \"" + effort + "\"; set it to a positive whole number, to " + SMOKE + " or to " + FULL);
+            throw new IllegalArgumentException("-D" + PROPERTY + " is \"" + effort
+                    + "\"; set it to a positive whole number, to " + SMOKE + " or to " + FULL);
         }
         return (int) Math.min(full, quick * Long.parseLong(effort));
     }

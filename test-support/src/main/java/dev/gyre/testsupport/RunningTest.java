@@ -14,7 +14,8 @@ final class RunningTest {
 
     /** Returns the name of the test as {@code -Dtest} expects it, or a placeholder on another thread than the test's. */
     static String name() {
-        return method().map(test -> ReplayCommand.testName(test.getDeclaringClass().getName(), test.getName()))
+        return method().map(
+                        test -> ReplayCommand.testName(test.getDeclaringClass().getName(), test.getName()))
                 .orElse("TEST");
     }
 

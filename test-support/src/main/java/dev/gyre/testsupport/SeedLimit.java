@@ -3,12 +3,14 @@ package dev.gyre.testsupport;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.platform.engine.support.hierarchical.ThrowableCollector;
 
 /**
  * The time limit of a seed, which turns a hang into a failure. {@code -Dgyre.seedLimit} sets it in seconds. It does not
@@ -68,34 +70,30 @@ public final class SeedLimit implements AutoCloseable {
     }
 
     /**
-     * Runs a seed, and throws what it throws. If the caller already runs under a limit, only that one applies.
-     *
-     * @throws Exceeded if the seed takes too long, after which this object must not run another
+     * Runs a seed, and returns what it has thrown. If it takes too long, the result is {@link Exceeded}, and this object
+     * must not run another. If the caller already runs under a limit, only that one applies.
      */
-    void run(Executable seed) throws Throwable {
+    Optional<Throwable> failureOf(Executable seed) {
         if (IS_DEBUGGED || Thread.currentThread() instanceof SeedThread) {
-            seed.execute();
-            return;
+            return runHere(seed);
         }
-        Optional<Throwable> failure;
         try {
-            failure = executor.submit(() -> failureOf(seed)).get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return executor.submit(() -> runHere(seed)).get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException expired) {
-            throw new Exceeded(limit, thread);
-        }
-        if (failure.isPresent()) {
-            throw failure.get();
+            return Optional.of(new Exceeded(limit, thread));
+        } catch (ExecutionException outOfMemory) {
+            return Optional.of(outOfMemory);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return Optional.of(interrupted);
         }
     }
 
-    private Optional<Throwable> failureOf(Executable seed) {
+    private Optional<Throwable> runHere(Executable seed) {
         thread = Thread.currentThread();
-        try {
-            seed.execute();
-            return Optional.empty();
-        } catch (Throwable failure) {
-            return Optional.of(failure);
-        }
+        var collector = new ThrowableCollector(thrown -> false);
+        collector.execute(seed::execute);
+        return Optional.ofNullable(collector.getThrowable());
     }
 
     @Override

@@ -80,12 +80,16 @@ public final class Seeds {
 
     /** Returns whether one seed was selected on the command line, in which case a test may trace or shrink its run. */
     public boolean isReplay() {
-        return selection.get().filter(seeds -> seeds.isSingle() && !seeds.isDrawn()).isPresent();
+        return selection
+                .get()
+                .filter(seeds -> seeds.isSingle() && !seeds.isDrawn())
+                .isPresent();
     }
 
     /** Returns the pinned seeds and then the consecutive ones, each once. */
     public LongStream stream() {
-        return selection.get()
+        return selection
+                .get()
                 .map(seeds -> LongStream.range(seeds.first(), seeds.first() + seeds.count()))
                 .orElseGet(() -> LongStream.concat(
                         pinned.stream().mapToLong(Long::longValue),
@@ -136,12 +140,12 @@ public final class Seeds {
                     if (index >= seeds.length) {
                         return;
                     }
-                    try {
-                        limit.run(() -> run.with(seeds[index]));
+                    var failure = limit.failureOf(() -> run.with(seeds[index])).orElse(null);
+                    if (failure == null) {
                         progress.seedPassed();
-                    } catch (TestAbortedException skip) {
+                    } else if (failure instanceof TestAbortedException skip) {
                         skips.put(index, skip);
-                    } catch (Throwable failure) {
+                    } else {
                         failures.put(index, failure);
                     }
                 }
@@ -159,7 +163,8 @@ public final class Seeds {
 
     private static AssertionError failure(long seed, Throwable cause) {
         return new AssertionError(
-                "seed " + seed + " failed. Replay it with: " + ReplayCommand.ofRunningTest(seed) + "\n" + cause.getMessage(),
+                "seed " + seed + " failed. Replay it with: " + ReplayCommand.ofRunningTest(seed) + "\n"
+                        + cause.getMessage(),
                 cause);
     }
 }

@@ -31,7 +31,10 @@ final class SweepExtension implements InvocationInterceptor {
             return;
         }
         try (var limit = new SeedLimit(SeedLimit.setting())) {
-            limit.run(test::proceed);
+            var failure = limit.failureOf(test::proceed);
+            if (failure.isPresent()) {
+                throw failure.get();
+            }
         }
     }
 }

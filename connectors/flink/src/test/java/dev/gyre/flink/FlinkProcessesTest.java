@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.gyre.flink.SideInputSample.Branch;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ class FlinkProcessesTest {
     private Path folder;
 
     @Test
-    @Soak
+    @ReleaseCheck
     void outputIsExactAfterAMoveToFlinkAndAKilledTaskManager() throws Exception {
         var moved =
                 new SideInputSample(FlinkProcesses.GATE, folder.resolve("moved").toString());

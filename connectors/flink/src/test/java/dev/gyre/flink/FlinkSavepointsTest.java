@@ -16,8 +16,8 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -160,7 +160,7 @@ class FlinkSavepointsTest {
 
     /** Buffered records, timers, maps and rows carry over, from three workers to two subtasks. */
     @Test
-    @Soak
+    @ReleaseCheck
     void tablesAndProcessFunctionsResumeOnFlink() throws Exception {
         var gate = "tables that move";
         var out = folder.resolve("moved").toString();

@@ -12,8 +12,8 @@ import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -269,7 +269,7 @@ class FollowingTest {
     }
 
     @Test
-    @Soak
+    @ReleaseCheck
     void queryThatIsNotAnsweredMakesThePartitionUnreachable() throws SQLException {
         tables.run("CREATE TABLE t AS SELECT 1 AS n");
         try (var partition = new OpenPartition<>(source("n"));

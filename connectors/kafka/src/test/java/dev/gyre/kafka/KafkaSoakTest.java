@@ -8,7 +8,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobControl;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
  * offsets expire after a minute and transactional ids after twenty seconds. It takes up to ten minutes.
  */
 @Timeout(900)
-@Soak
+@ReleaseCheck
 class KafkaSoakTest {
     private static final Duration INTERVAL = Duration.ofMillis(300);
 

@@ -8,7 +8,7 @@ import dev.gyre.stream.LocalJob;
 import dev.gyre.testsupport.ChildProcess;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Mirrors the tables of {@code pgbench}, with a million accounts, in a process with a small heap that is killed five times. */
-@Soak
+@ReleaseCheck
 @Needs({Program.POSTGRES, Program.PGBENCH})
 @Timeout(1200)
 class PgbenchTest {

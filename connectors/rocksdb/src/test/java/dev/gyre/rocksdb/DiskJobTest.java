@@ -24,6 +24,7 @@ import dev.gyre.stream.query.Query;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.testing.JobKit;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -146,6 +147,7 @@ class DiskJobTest {
 
     @Test
     @Sweep
+    @Slow
     void clusterOnDiskIsExactUnderFaultsAndRescales() throws InterruptedException {
         var simulation = Simulation.<Void, Void>of(Void.class, node -> (event, network) -> {})
                 .seeds(SEEDS.list());

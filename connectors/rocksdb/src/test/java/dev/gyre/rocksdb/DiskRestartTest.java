@@ -13,6 +13,7 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.testsupport.Slow;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -145,6 +146,7 @@ class DiskRestartTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 2", "1, 2", "2, 1"})
+    @Slow
     void restartDecodesOnlyWhatItsRecordsNeed(int before, int after) throws InterruptedException {
         run(disk(), before, 40, 90, 90, 90, 90);
         CREATED.set(0);
@@ -249,6 +251,7 @@ class DiskRestartTest {
     }
 
     @Test
+    @Slow
     void damageThatSparesTheStateIsLeftBehind() throws IOException, InterruptedException {
         run(disk(), 1, KEYS);
         overwrite(largest(storedFiles().stream()), 38); // the header of the first large value
@@ -264,6 +267,7 @@ class DiskRestartTest {
     }
 
     @Test
+    @Slow
     void damagedFileEndsTheJobAndIsNamed() throws IOException, InterruptedException {
         run(disk(), 1, KEYS);
         var damaged = damageAValue();
@@ -291,6 +295,7 @@ class DiskRestartTest {
     }
 
     @Test
+    @Slow
     void typesOfKeysThatARunHasNotReadAreStillChecked() throws InterruptedException {
         run(disk(), 1, KEYS);
         run(disk(), 1, 0);

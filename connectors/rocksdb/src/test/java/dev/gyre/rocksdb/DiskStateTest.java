@@ -25,6 +25,7 @@ import dev.gyre.stream.state.StoreLayout;
 import dev.gyre.stream.state.StoreLayout.Column;
 import dev.gyre.stream.state.StoreLayout.Shape;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -409,6 +410,7 @@ class DiskStateTest {
     }
 
     @Test
+    @Slow
     void largeAndCompactedFilesAreReadWithoutRocksDb() {
         var lease = disks.worker(64 << 10, TYPES);
         var tables = List.of(

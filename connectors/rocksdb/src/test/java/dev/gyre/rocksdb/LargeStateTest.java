@@ -7,7 +7,7 @@ import dev.gyre.net.NetClient;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobControl.JobStatusOk;
 import dev.gyre.testsupport.Effort;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs {@link LargeStateJob} on two processes with more state than heap, through a kill and a rescale. At first one process
  * has all of the state. At full effort, that is 5 GB under a heap of 512 MB.
  */
-@Soak
+@ReleaseCheck
 class LargeStateTest {
     private static final long MEGABYTES = Effort.isFull() ? 5000 : 60;
     private static final String HEAP = Effort.isFull() ? "512m" : "56m";

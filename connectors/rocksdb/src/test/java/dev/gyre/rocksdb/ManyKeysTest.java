@@ -12,7 +12,7 @@ import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * holds a value for every key when the job is stopped and restored, and must
  * then combine it with the key's second record.
  */
-@Soak
+@ReleaseCheck
 class ManyKeysTest {
     private static final int KEYS = 250_000;
     private static final int VALUE_BYTES = 200;

@@ -12,11 +12,8 @@ import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -24,9 +21,7 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 
 /** Tests the contract of {@link Bucket}, and the messages of its errors, against a real server. */
 @Needs(Program.MINIO)

@@ -1,31 +1,16 @@
 package dev.gyre.s3;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gyre.core.RpcError;
-import dev.gyre.stream.snapshot.Background;
-import dev.gyre.stream.snapshot.Bucket;
-import dev.gyre.stream.snapshot.BucketSnapshots;
 import dev.gyre.stream.snapshot.SnapshotLocation;
-import dev.gyre.testsupport.Needs;
-import dev.gyre.testsupport.Program;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.Random;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import software.amazon.awssdk.awscore.retry.AwsRetryStrategy;
 
 /** Tests the client against a socket that accepts connections and does nothing else. */
@@ -34,9 +19,11 @@ class SilentServerTest {
     @Timeout(value = 90, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void uploadToAServerThatReadsNothingEnds() throws IOException {
         try (var deaf = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var impatient = S3Buckets.configuring(client -> client.credentialsProvider(Minio.credentials("key", "secret")).overrideConfiguration(overrides -> overrides
-                        .apiCallAttemptTimeout(Duration.ofMillis(500))
-                        .retryStrategy(AwsRetryStrategy.doNotRetry())))) {
+                var impatient =
+                        S3Buckets.configuring(client -> client.credentialsProvider(Minio.credentials("key", "secret"))
+                                .overrideConfiguration(overrides -> overrides
+                                        .apiCallAttemptTimeout(Duration.ofMillis(500))
+                                        .retryStrategy(AwsRetryStrategy.doNotRetry())))) {
             var location = SnapshotLocation.of("s3://bucket/a?endpoint=http://127.0.0.1:" + deaf.getLocalPort());
             var moreThanSocketsBuffer = List.of(ByteBuffer.allocate(32 << 20));
             assertThatThrownBy(() -> location.using(impatient).open().put("x", moreThanSocketsBuffer))

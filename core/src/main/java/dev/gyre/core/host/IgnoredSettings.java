@@ -49,7 +49,6 @@ final class IgnoredSettings {
      */
     List<String> check(List<String> arguments, Map<String, String> environment) {
         boolean hasPeers = environment.containsKey(HostFlag.PEERS.variable());
-        Optional<String> securityFlag = Optional.empty();
         for (int i = 0; i < arguments.size(); i++) {
             var argument = Argument.at(arguments, i);
             if (!argument.isDashed() || own.contains(argument.name())) {
@@ -63,18 +62,11 @@ final class IgnoredSettings {
                         + flag.value().label() + ", and passes it to the service" + advice(argument.name()));
             } else if (flag == HostFlag.PEERS) {
                 hasPeers |= argument.fits(flag);
-            } else if (!isNetwork && flag.isForSecurity()) {
-                securityFlag = Optional.of(flag.flag());
             }
         }
         checkVariables(environment.keySet());
         if (!isNetwork) {
             checkNotListening(hasPeers);
-        }
-        if (securityFlag.isPresent()) {
-            throw new IllegalArgumentException("--listen is missing: " + securityFlag.get()
-                    + " protects only a node on the network. Set --listen HOST:PORT, or remove the flag"
-                    + advice(securityFlag.get()));
         }
         return warnings;
     }

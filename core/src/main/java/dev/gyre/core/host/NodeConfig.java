@@ -122,7 +122,7 @@ public final class NodeConfig {
 
     /**
      * Returns a factory for a host that takes no settings from the arguments. It reports the library's flags that
-     * nothing has read to {@code warnings}, and throws for those that concern security.
+     * nothing has read to {@code warnings}.
      *
      * @hidden
      * @since 0.4.0

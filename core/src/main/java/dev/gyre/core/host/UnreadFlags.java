@@ -2,7 +2,6 @@ package dev.gyre.core.host;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.HostFlag.Scope;
-import dev.gyre.core.loop.InvalidSetting;
 import dev.gyre.core.loop.ServiceArguments;
 import java.util.List;
 import java.util.Optional;
@@ -58,7 +57,7 @@ final class UnreadFlags {
         };
     }
 
-    /** Returns a warning if the argument has no effect, and throws if that would leave the node unprotected. */
+    /** Returns a warning if the argument has no effect. */
     private Optional<String> check(Argument argument, List<String> arguments) {
         var name = argument.name();
         var flag = HostFlag.of(name).orElse(null);
@@ -85,12 +84,8 @@ final class UnreadFlags {
         if (hostReadsFlags) {
             return Optional.empty();
         }
-        var problem = name
-                + " has no effect, because this host takes no settings from the arguments. Remove it, or start the node with Node.run";
-        if (flag.isForSecurity()) {
-            throw new InvalidSetting(problem + IgnoredSettings.advice(name));
-        }
-        return Optional.of(problem);
+        return Optional.of(name + " has no effect, because this host takes no settings from the arguments."
+                + " Remove it, or start the node with Node.run");
     }
 
     private static Optional<String> lacks(String name, String reader) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.history.Operation;
+import dev.gyre.testsupport.Effort;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.function.Function;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** On tiny random histories, the search must agree with {@link BruteForce}: 20,000 in all, valid and invalid ones mixed. */
 final class LinearizabilityCrossCheckTest {
-    private static final int HISTORIES = 4_000;
+    private static final int HISTORIES = Effort.trials(4_000);
 
     @Test
     void registersAgreeWithBruteForce() {

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.IntNode;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.gyre.core.Request;
+import dev.gyre.testsupport.Effort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
@@ -106,7 +107,7 @@ class FlatRecordTest {
         var plain = FlatRecord.ofMessage(Msg.Mixed.class).orElseThrow();
         var random = new SplittableRandom(42);
         int taken = 0;
-        for (int i = 0; i < 50_000; i++) {
+        for (int i = 0; i < Effort.trials(50_000); i++) {
             var json = randomBody(random).getBytes(StandardCharsets.UTF_8);
             var read = FlatRecordReader.read(plain, json, 0, json.length);
             if (read != null) {
@@ -114,7 +115,7 @@ class FlatRecordTest {
                 assertThat(read).isEqualTo(readOrFail(jackson, json));
             }
         }
-        assertThat(taken).isGreaterThan(10_000);
+        assertThat(taken).isGreaterThan(Effort.trials(10_000));
     }
 
     private static Object readOrFail(ObjectReader jackson, byte[] json) {
@@ -134,7 +135,7 @@ class FlatRecordTest {
         };
         var buffer = new LineWriteBuffer();
         var encoder = new LineEncoder(buffer);
-        for (int i = 0; i < 5_000; i++) {
+        for (int i = 0; i < Effort.trials(5_000); i++) {
             long number = numbers[random.nextInt(numbers.length)];
             var message = new Msg.Mixed(
                     texts[random.nextInt(texts.length)],
@@ -159,7 +160,7 @@ class FlatRecordTest {
         var random = new SplittableRandom(9);
         var type = TYPES.of(new Msg.Blob("", new byte[0], 0));
         int taken = 0;
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < Effort.trials(20_000); i++) {
             var text = new StringBuilder("x".repeat(random.nextInt(1, 30)));
             text.setCharAt(random.nextInt(text.length()), (char) random.nextInt(i % 4 == 0 ? 1 << 16 : 1 << 7));
             var bytes = new byte[random.nextInt(10)];
@@ -177,7 +178,7 @@ class FlatRecordTest {
                     .usingRecursiveComparison()
                     .isEqualTo(blob);
         }
-        assertThat(taken).isGreaterThan(10_000);
+        assertThat(taken).isGreaterThan(Effort.trials(10_000));
     }
 
     @Test
@@ -192,7 +193,7 @@ class FlatRecordTest {
         var flat = FlatRecord.ofMessage(Msg.Nested.class).orElseThrow();
         assertThat(FlatRecordReader.read(flat, json, 0, json.length)).isEqualTo(nested);
         var random = new SplittableRandom(17);
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < Effort.trials(20_000); i++) {
             var damaged = json.clone();
             damaged[random.nextInt(damaged.length)] = (byte) "{}\",:1x ".charAt(random.nextInt(8));
             var read = FlatRecordReader.read(flat, damaged, 0, damaged.length);
@@ -208,7 +209,7 @@ class FlatRecordTest {
         var flat = FlatRecord.ofMessage(Msg.Blob.class).orElseThrow();
         var random = new SplittableRandom(13);
         int taken = 0;
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < Effort.trials(20_000); i++) {
             var base64 = new StringBuilder();
             random.ints(random.nextInt(9), 0, 9).forEach(at -> base64.append("AQz9+/=- ".charAt(at)));
             var json = ("{\"s\":\"\",\"bytes\":\"" + base64 + "\",\"n\":1}").getBytes(StandardCharsets.UTF_8);
@@ -218,7 +219,7 @@ class FlatRecordTest {
                         .isEqualTo(Json.MAPPER.readValue(json, Msg.Blob.class).bytes());
             }
         }
-        assertThat(taken).isGreaterThan(1_000);
+        assertThat(taken).isGreaterThan(Effort.trials(1_000));
     }
 
     @Test
@@ -228,7 +229,7 @@ class FlatRecordTest {
         var json = Json.MAPPER.writeValueAsBytes(new Msg.Nested(request, new Pair(request, "é"), 3));
         var random = new SplittableRandom(19);
         int taken = 0;
-        for (int i = 0; i < 20_000; i++) {
+        for (int i = 0; i < Effort.trials(20_000); i++) {
             var damaged = json.clone();
             damaged[random.nextInt(damaged.length)] = (byte) random.nextInt(0x80, 0x100);
             var read = FlatRecordReader.read(flat, damaged, 0, damaged.length);
@@ -237,7 +238,7 @@ class FlatRecordTest {
                 assertThat(read).isEqualTo(readOrFail(Json.MAPPER.readerFor(Msg.Nested.class), damaged));
             }
         }
-        assertThat(taken).isGreaterThan(500);
+        assertThat(taken).isGreaterThan(Effort.trials(500));
     }
 
     @Test

@@ -1,7 +1,6 @@
 package dev.gyre.core.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.loop.ServiceArguments;
@@ -11,10 +10,12 @@ import dev.gyre.testsupport.CapturedLog;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that hosts without a network report the flags that have no effect. */
+@Isolated
 class UnreadFlagsTest {
     sealed interface Msg {
         record Ping() implements Msg {}
@@ -52,15 +53,16 @@ class UnreadFlagsTest {
                 .isEmpty();
     }
 
+    /** Nothing is exposed, and the flag may be the service's own. */
     @Test
-    void securityFlagIsRefusedWithoutANetwork() {
-        var simulation = Simulation.of(Msg.class, IDLE).arguments("--auth-tokens", "tokens");
+    void securityFlagOnlyWarnsWithoutANetwork() {
         var process = NodeConfig.read(List.of("--auth-tokens", "tokens"), Map.of());
 
-        assertThatThrownBy(() -> warnings(IDLE, "--auth-tokens tokens"))
-                .hasMessageContaining("--auth-tokens has no effect");
-        assertThatThrownBy(() -> simulation.run(1, run -> {})).hasMessageContaining("--auth-tokens has no effect");
-        assertThatThrownBy(process::check).hasMessageContaining("--listen is missing: --auth-tokens");
+        assertThat(warnings(IDLE, "--auth-tokens tokens"))
+                .singleElement()
+                .asString()
+                .contains("has no effect");
+        assertThat(process.check()).singleElement().asString().contains("the host ignores --auth-tokens");
     }
 
     @Test

@@ -15,6 +15,7 @@ import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.testsupport.CollidingKeys;
+import dev.gyre.testsupport.Effort;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
@@ -43,7 +44,7 @@ import org.junit.jupiter.api.Test;
 
 /** Generated values come back unchanged. A failure names its seed. */
 class RoundTripPropertyTest {
-    private static final int SEEDS = 150;
+    private static final int SEEDS = Effort.trials(150);
 
     private static final double[] DOUBLES = {
         0.0, -0.0, Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY, Double.MIN_VALUE, 1e300, 0.1

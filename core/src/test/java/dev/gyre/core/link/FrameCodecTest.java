@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.gyre.core.json.JsonRecords;
+import dev.gyre.testsupport.Effort;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ class FrameCodecTest {
     void garbageBehindARightChecksumIsMalformedOrAFrame() {
         var random = new SplittableRandom(1);
         int frames = 0;
-        for (int i = 0; i < 200_000; i++) {
+        for (int i = 0; i < Effort.trials(200_000); i++) {
             var bytes = bytes(FRAMES.get(random.nextInt(FRAMES.size())));
             for (int changes = 1 + random.nextInt(4); changes > 0; changes--) {
                 int at = FrameCodec.HEADER_BYTES + random.nextInt(bytes.length - FrameCodec.HEADER_BYTES);
@@ -107,13 +108,16 @@ class FrameCodecTest {
             frames += isFrame(bytes) ? 1 : 0;
         }
         assertThat(frames)
-                .isBetween(20_000, 180_000); // otherwise the mutations would be too weak or too strong to test anything
+                .isBetween(
+                        Effort.trials(20_000),
+                        Effort.trials(
+                                180_000)); // otherwise the mutations would be too weak or too strong to test anything
     }
 
     @Test
     void randomBytesAreNoFrame() {
         var random = new SplittableRandom(2);
-        for (int i = 0; i < 100_000; i++) {
+        for (int i = 0; i < Effort.trials(100_000); i++) {
             var bytes = new byte[random.nextInt(80)];
             random.nextBytes(bytes);
             assertThat(isFrame(bytes)).isFalse();

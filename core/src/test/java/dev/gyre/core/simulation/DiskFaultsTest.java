@@ -7,6 +7,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.DurableSet.Care;
 import dev.gyre.core.simulation.DurableSet.Msg;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -74,11 +75,13 @@ class DiskFaultsTest {
     }
 
     @Test
+    @Slow
     void newFileWhoseNameWasNotSyncedIsFound() {
         isFound(care -> new Care(true, false, true, true), EnumSet.of(FaultKind.CRASH));
     }
 
     @Test
+    @Slow
     void tornRecordThatNobodyChecksIsFound() {
         isFound(care -> new Care(true, true, false, true), EnumSet.of(FaultKind.CRASH, FaultKind.SLOW_DISK));
     }

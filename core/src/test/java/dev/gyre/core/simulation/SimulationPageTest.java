@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.GossipSet.Msg;
 import dev.gyre.core.simulation.GossipSet.Tick;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -37,6 +38,7 @@ class SimulationPageTest {
     };
 
     @Test
+    @Slow
     void holdsUnderASwarmOfFaults() {
         cluster.sweep(1, 20, nothingAcknowledgedIsLost);
     }

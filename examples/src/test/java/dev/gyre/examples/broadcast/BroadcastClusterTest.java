@@ -15,6 +15,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.broadcast.BroadcastNode.Msg;
 import dev.gyre.examples.broadcast.BroadcastNode.Signal;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.HashSet;
@@ -69,6 +70,7 @@ final class BroadcastClusterTest {
      */
     @ParameterizedTest(name = "{0} ms: at most {1} messages an operation, median {2} ms, max {3} ms")
     @CsvSource({"0, 25, 201, 201", "50, 11, 250, 301", "100, 6, 300, 401", "500, 1.9, 750, 1201"})
+    @Slow
     void starMeetsItsFigures(int batchMillis, double messages, double median, double max) {
         var options = options("--batch-ms", Integer.toString(batchMillis));
         var counted = new Counted();

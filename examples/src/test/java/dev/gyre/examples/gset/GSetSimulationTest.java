@@ -6,11 +6,13 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.examples.gset.GSetNode.Msg;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** The set under every fault that a node without a disk can survive. */
+@Slow
 final class GSetSimulationTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 

@@ -7,7 +7,7 @@ import dev.gyre.admin.Cluster;
 import dev.gyre.core.Outcome;
 import dev.gyre.net.NetClient;
 import dev.gyre.testsupport.Effort;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a store which is as full as its default quota allows can restore its own backup in the same heap. */
-@Soak
+@ReleaseCheck
 @Timeout(120)
 class FullRestoreTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

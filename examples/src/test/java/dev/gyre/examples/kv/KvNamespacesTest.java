@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three servers and their clients in network namespaces of their own, which have no route to anything else. Needs root. */
 @Timeout(180)
 @Needs(Program.IP)
-@Soak
+@ReleaseCheck
 class KvNamespacesTest {
     private static final List<String> NODES = List.of("n0", "n1", "n2");
     private static final String PREFIX = "gyre" + ProcessHandle.current().pid() + "-";

@@ -26,6 +26,7 @@ import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.ReplicaService;
 import dev.gyre.replica.ReplicaSpec;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.io.InputStream;
@@ -161,6 +162,7 @@ class SqliteStoreTest {
     }
 
     @Test
+    @Slow
     void restartsWithoutReplayAndSendsANewMemberACheckpoint(@TempDir Path root) throws IOException {
         var defaults = RaftSettings.defaults();
         var shortLog = new RaftSettings(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Output;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,6 +86,7 @@ class WordCountTest {
     }
 
     @Test
+    @Slow
     void countsAreExactWhenWorkersComeAndGo() throws Exception {
         var texts = texts();
         var counts = Files.createDirectory(folder.resolve("counts"));

@@ -19,6 +19,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,6 +50,7 @@ import picocli.CommandLine.Spec;
         })
 final class SimulateCommand extends Subcommand {
     private final List<String> nodeArguments;
+    private final Set<String> warnings = new ConcurrentSkipListSet<>();
     private boolean runsAsRelease02;
 
     @Spec
@@ -115,6 +118,7 @@ final class SimulateCommand extends Subcommand {
         var unusedBudget = shrinking.budget(console);
         var sweep = new Sweep(console, seed -> subject(settings(nodes, seed), nodes), repeatEvery);
         var invalid = sweep.run(first, length);
+        warnings.forEach(warning -> console.note("Warning: " + warning));
         return invalid.isPresent() ? failed(nodes, invalid.get(), sweep.finished()) : sumUp(nodes, sweep, first);
     }
 
@@ -129,7 +133,8 @@ final class SimulateCommand extends Subcommand {
         properties.putIfAbsent("org.slf4j.simpleLogger.showShortLogName", "true");
         FlagParsers.atLeastOne("--step-budget", stepBudget);
         var nodes = ProgramToSimulate.of(flags, service, nodeArguments);
-        return new ProgramToSimulate(nodes.name(), nodes.program().withStepBudget(stepBudget));
+        return new ProgramToSimulate(
+                nodes.name(), nodes.program().withStepBudget(stepBudget).checkingArguments(warnings::add));
     }
 
     /** Makes this command interpret its flags as release 0.2 did, to repeat a run that was stored then. */

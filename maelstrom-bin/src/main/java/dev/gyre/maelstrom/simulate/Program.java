@@ -1,8 +1,10 @@
 package dev.gyre.maelstrom.simulate;
 
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.host.NodeConfig;
 import dev.gyre.core.simulation.StepBudget;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * The code that simulated nodes run.
@@ -26,6 +28,12 @@ public record Program<M, S>(Class<M> payloads, ServiceFactory<M, S> factory, Lis
     /** Creates a program without arguments. */
     public Program(Class<M> payloads, ServiceFactory<M, S> factory) {
         this(payloads, factory, List.of());
+    }
+
+    /** Returns this program with nodes that report the library's flags that nothing reads, on each start. */
+    public Program<M, S> checkingArguments(Consumer<String> warnings) {
+        return new Program<>(
+                payloads, NodeConfig.checkingArguments(arguments, factory, warnings), arguments, stepBudget);
     }
 
     /** Returns this program with another step budget. */

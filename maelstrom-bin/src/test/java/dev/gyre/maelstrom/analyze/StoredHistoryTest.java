@@ -21,6 +21,7 @@ import dev.gyre.maelstrom.workload.Topology;
 import dev.gyre.maelstrom.workload.Workload;
 import dev.gyre.maelstrom.workload.Workloads;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +54,7 @@ class StoredHistoryTest {
     @ParameterizedTest
     @MethodSource("workloads")
     @Sweep
+    @Slow
     void readingAHistoryBackGivesTheSameOperationsAndTheSameVerdict(String name) throws Exception {
         Seeds.of(1, 20).forEach(seed -> {
             var workload = Workloads.create(name, SETTINGS).orElseThrow();

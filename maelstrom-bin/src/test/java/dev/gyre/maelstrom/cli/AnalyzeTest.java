@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.maelstrom.fixture.FixtureNode;
+import dev.gyre.testsupport.Slow;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -205,6 +206,7 @@ class AnalyzeTest extends CommandLineTest {
 
     @ParameterizedTest
     @CsvSource({"g-counter,counter,STALE_COUNTER", "kafka,-,FORGETS", "broadcast,-,DIES"})
+    @Slow
     void analysisOfAStoredRunPrintsWhatTheTestHasPrinted(String workload, String read, String fault) throws Exception {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         int code = command("test -w " + workload + " --time-limit 0.5 --rate 200 --node-count 1 --final-wait 0.1 --bin "

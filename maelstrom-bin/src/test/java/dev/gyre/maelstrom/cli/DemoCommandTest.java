@@ -3,7 +3,7 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.examples.wordcount.WordCountNode;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +15,7 @@ class DemoCommandTest extends CommandLineTest {
     private static final String TEXT = "To be, or not to be: that is the question.\n";
 
     @Test
-    @Soak
+    @ReleaseCheck
     void aTextIsCountedByProcessesAndTheTotalsAreThoseOfAPlainCount() throws Exception {
         Files.writeString(folder().resolve("text"), TEXT.repeat(200));
         node("");
@@ -32,7 +32,7 @@ class DemoCommandTest extends CommandLineTest {
     }
 
     @Test
-    @Soak
+    @ReleaseCheck
     void totalsThatAreWrongAreNamedAndTheExitCodeIsOne() throws Exception {
         Files.writeString(folder().resolve("text"), TEXT.repeat(200));
         Files.writeString(

@@ -10,6 +10,7 @@ import dev.gyre.stream.ClusterJobs;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.TextFiles;
+import dev.gyre.testsupport.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests, on a real network, that nodes join and leave a named job, and that their readiness follows. */
 @Timeout(180)
+@Slow
 class ElasticJobCommandTest {
     /** A busy machine must not make a worker seem lost, or a drain time out. */
     private static final Duration PATIENCE = Duration.ofSeconds(30);

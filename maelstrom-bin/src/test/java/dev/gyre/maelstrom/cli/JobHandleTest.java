@@ -31,6 +31,7 @@ import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.query.Query;
 import dev.gyre.stream.query.QueryMessage;
 import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.testsupport.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -210,6 +211,7 @@ class JobHandleTest {
 
     @ParameterizedTest
     @EnumSource
+    @Slow
     void jobIsControlledThroughItsWholeLife(Kind kind) throws Exception {
         var handle = start(kind);
         var running = status(handle);

@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.maelstrom.fixture.FixtureNode;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,7 @@ class NemesisRescaleTest extends CommandLineTest {
     }
 
     @Test
+    @Slow
     void processesAreRescaledToo() throws Exception {
         assertThat(processes("RIGHT")).as(out() + err()).isZero();
         assertThat(err()).contains("fault begins: rescale by n", "fault ends: rescale committed");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.maelstrom.workload.Workloads;
 import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Slow;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ class NewCommandTest extends CommandLineTest {
 
     @ParameterizedTest
     @MethodSource("workloads")
+    @Slow
     void everyWorkloadHasANodeThatPassesIt(String workload) {
         assertThat(command("new FOLDER/my-node -w " + workload)).as(err()).isZero();
         var template = NodeTemplate.of(workload).orElseThrow();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.maelstrom.fixture.UselessNode;
 import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.parallel.Execution;
@@ -41,6 +41,7 @@ class NoEmptyPassTest extends CommandLineTest {
     /** The weakest model allows any read to be stale, so a store that forgets everything violates nothing. */
     @ParameterizedTest
     @CsvSource({"txn-list-append", "txn-rw-register"})
+    @Slow
     void storeThatForgetsIsNotValidUnderTheWeakestModel(String workload) {
         assertThat(simulate(workload, "forgets", "--consistency-models read-uncommitted"))
                 .as(out() + err())
@@ -53,7 +54,7 @@ class NoEmptyPassTest extends CommandLineTest {
         "lin-kv, forgets, No cas operation succeeded",
         "broadcast, forgets, is lost"
     })
-    @Soak
+    @ReleaseCheck
     void testCallsAUselessProcessInvalid(String workload, String behaviour, String sentence) {
         var java = Path.of(System.getProperty("java.home"), "bin", "java");
         int code = command(

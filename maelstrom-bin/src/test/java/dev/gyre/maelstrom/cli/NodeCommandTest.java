@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.templates.echo.EchoNode;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -27,6 +28,7 @@ class NodeCommandTest extends CommandLineTest {
     }
 
     @Test
+    @Slow
     void jarIsStartedWithJava() throws Exception {
         var classPath = UserClassPath.absolute(System.getProperty("java.class.path")).stream()
                 .map(place -> place.toUri().toString())

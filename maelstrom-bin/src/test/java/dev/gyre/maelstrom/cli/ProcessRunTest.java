@@ -7,8 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.gyre.examples.broadcast.BroadcastNode;
 import dev.gyre.maelstrom.fixture.FixtureNode;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -115,7 +115,7 @@ class ProcessRunTest {
      */
     @Test
     @ResourceLock("processors") // starts as many JVMs as the processors can bear
-    @Soak
+    @ReleaseCheck
     void nodesThatAreKilledAndPausedComeBackWithWhatTheirDisksHaveKept() {
         var arguments = new ArrayList<>(List.of("test", "-w", "broadcast", "--bin", JAVA, "--node-count", "3"));
         arguments.addAll(List.of("--time-limit", "4", "--rate", "50", "--final-wait", "5", "--seed", "3"));

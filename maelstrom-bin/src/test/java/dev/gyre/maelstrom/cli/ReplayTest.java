@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.maelstrom.fixture.FixtureNode;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -89,6 +90,7 @@ class ReplayTest extends CommandLineTest {
     }
 
     @Test
+    @Slow
     void replayWithProcessesSaysWhatASeedFixes() throws Exception {
         var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         var node = List.of(

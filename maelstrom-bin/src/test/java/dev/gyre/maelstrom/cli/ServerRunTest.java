@@ -6,6 +6,7 @@ import dev.gyre.examples.counter.GCounterNode;
 import dev.gyre.examples.uniqueids.UniqueIdsNode;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,7 @@ class ServerRunTest extends CommandLineTest {
 
     @Test
     @ResourceLock("processors") // starts JVMs
+    @Slow
     void nodesReachMaelstromsServicesToo() {
         var flags = "-w g-counter --node-count 1 --time-limit 3 --final-wait 1";
         assertThat(test(flags, GCounterNode.class)).as(() -> out() + err()).isZero();
@@ -30,6 +32,7 @@ class ServerRunTest extends CommandLineTest {
 
     /** The second node stops during the run, and restarts at the same address. */
     @Test
+    @Slow
     void nodesThatRunAlreadyAreJudgedAndLeftAsTheyAre() throws Exception {
         var settings = NetSettings.of("n1").listeningAt("localhost:0");
         try (var one = NetNode.start(NetSettings.of("n0"), UniqueIdsNode.Msg.class, UniqueIdsNode::new)) {

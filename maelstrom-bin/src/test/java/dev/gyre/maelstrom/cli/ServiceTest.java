@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Slow;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -129,6 +130,7 @@ class ServiceTest extends CommandLineTest {
 
     /** Runs in a separate JVM, because the first logger of a process fixes the log level. */
     @Test
+    @Slow
     void simulatedNodesDoNotLogUnlessAsked() throws Exception {
         var command = new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.examples.echo.EchoNode;
 import dev.gyre.maelstrom.fixture.UselessNode;
 import dev.gyre.maelstrom.fixture.UserServices;
 import java.io.IOException;
@@ -49,6 +50,14 @@ class SimulateCommandTest extends CommandLineTest {
         assertThat(out())
                 .startsWith("The fault wipe was requested, but never injected.")
                 .contains("never injected");
+    }
+
+    @Test
+    void flagThatNoNodeReadsIsReportedOnce() {
+        command("simulate -w echo --node-count 2 --time-limit 1 --seeds 2 --service " + EchoNode.class.getName()
+                + " -- --raft-heartbeat=1s");
+
+        assertThat(err()).containsOnlyOnce("--raft-heartbeat has no effect");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.maelstrom.engine.RunPlan;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -94,6 +95,7 @@ class SimulatedWorldsTest extends CommandLineTest {
     }
 
     @Test
+    @Slow
     void orderOfAnImmutableSetIsFoundInASecondJvm() {
         useSecondJvm();
         assertThat(simulate("needs-majority", "--seeds 2 --nemesis all"))

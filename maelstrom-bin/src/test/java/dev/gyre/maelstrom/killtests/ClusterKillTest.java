@@ -3,7 +3,7 @@ package dev.gyre.maelstrom.killtests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.examples.streamcount.StreamCountNode;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** The short form of {@code bench/run cluster-kill}. */
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock("processors") // each starts as many JVMs as the processors can bear
-@Soak
+@ReleaseCheck
 class ClusterKillTest {
     @TempDir
     private Path folder = Path.of("");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.StorageException;
 import dev.gyre.core.host.NodeFailure;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,6 +152,7 @@ class RaftDiskTest {
     }
 
     @Test
+    @Slow
     void failedSyncEndsTheNodeAndIsNotTriedAgain() throws Exception {
         try (var store = store()) {
             var disk = store.disk("n1");

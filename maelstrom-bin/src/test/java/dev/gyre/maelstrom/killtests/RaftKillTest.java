@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.examples.raftkv.RaftKvNode;
 import dev.gyre.maelstrom.process.ProcessSpec;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ class RaftKillTest {
     }
 
     @Test
-    @Soak
+    @ReleaseCheck
     void nothingIsLostWhenNodesAreKilledUnderLoad() throws InterruptedException {
         var settings = new KillRun.Settings(4, 3, 1, 0, 3, 0, 2);
 
@@ -48,7 +48,7 @@ class RaftKillTest {
     }
 
     @Test
-    @Soak
+    @ReleaseCheck
     void nodeThatIsAloneLosesNothing() throws InterruptedException {
         var settings = new KillRun.Settings(3, 1, 0.5, 100, 3, 500, 3);
 

@@ -2,14 +2,14 @@ package dev.gyre.maelstrom.killtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The short form of {@code bench/run raft-lag}. */
-@Soak
+@ReleaseCheck
 class RaftLagTest {
     @TempDir
     private Path folder = Path.of("");

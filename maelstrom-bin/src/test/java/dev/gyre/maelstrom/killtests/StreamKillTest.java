@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.killtests;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** The short form of {@code bench/run stream-kill}. */
 @Execution(ExecutionMode.CONCURRENT)
 @ResourceLock("processors") // each starts as many JVMs as the processors can bear
+@Slow
 class StreamKillTest {
     @TempDir
     private Path folder = Path.of("");

@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.launch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -118,6 +119,7 @@ class LauncherTest extends LaunchFixture {
     }
 
     @Test
+    @Slow
     void manyFirstStartsBuildOnce() throws Exception {
         delete(bin.resolve("target"));
         var environment = withMaven("""

@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.checker.Validity;
+import dev.gyre.testsupport.Slow;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks that simulation detects the mutants within a few seeds, and passes the correct nodes. {@link MutantBenchmark}
  * measures the number of seeds.
  */
+@Slow
 class MutantsTest {
     /** One and a half times the number of seeds that the hardest mutant needs. */
     private static final int SEEDS_MAX = 40;

@@ -9,6 +9,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
 import dev.gyre.net.testing.Msg;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -22,6 +23,7 @@ class PeerEventLoopTest {
 
     /** A node without peers and timers has nothing else that would end its sleep. */
     @Test
+    @Slow
     void noWakeUpIsLost() throws InterruptedException {
         var stepped = new Semaphore(0);
         Service<Msg, String> service = (event, network) -> stepped.release();

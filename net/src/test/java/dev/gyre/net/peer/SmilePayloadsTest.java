@@ -255,7 +255,7 @@ class SmilePayloadsTest {
         var whole = new byte[wire.readableBytes() - Frame.LENGTH_BYTES];
         wire.skipBytes(Frame.LENGTH_BYTES).readBytes(whole);
         int read = 0;
-        for (int i = 0; i < Effort.scale(4_000, 200_000); i++) {
+        for (int i = 0; i < Effort.trials(Effort.scale(4_000, 200_000)); i++) {
             var damaged = Arrays.copyOf(whole, random.nextInt(whole.length + 1));
             for (int j = 0; j < 3 && damaged.length > 0; j++) {
                 damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Function;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Shows that the sweep of {@link AdministrationSweepTest} can find lost writes, by running it on the Raft of release
  * c6f5d1cb, which loses them in two ways.
  */
-@Soak
+@ReleaseCheck
 @Needs(Program.GIT)
 class ReleasedFaultsTest {
     /** The search ends at the first seed that finds the fault, so its length does not depend on the effort. */

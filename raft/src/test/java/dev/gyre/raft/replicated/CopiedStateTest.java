@@ -7,6 +7,7 @@ import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ class CopiedStateTest {
     }
 
     @Test
+    @Slow
     void simulatorReportsASharedCopy() {
         assertThatThrownBy(() -> simulate(true, 1, 5)).hasMessageContaining("state.all is of size");
     }

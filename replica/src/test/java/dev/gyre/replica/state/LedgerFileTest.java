@@ -8,6 +8,7 @@ import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.replica.wire.Answer;
 import dev.gyre.replica.wire.JsonProtocol;
 import dev.gyre.replica.wire.Notice;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,6 +66,7 @@ class LedgerFileTest {
     }
 
     @Test
+    @Slow
     void everyCommitLoadsExactlyEvenIfALaterOneIsUnfinished() throws IOException {
         var random = new Random(1);
         var file = file();

@@ -11,6 +11,7 @@ import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.checkpoint.BucketCluster.Nothing;
 import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the moves of a cluster that involve a shared folder, which the simulator lacks. Uses real time and files. */
+@Slow
 class MovingSnapshotsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 

@@ -2,6 +2,7 @@ package dev.gyre.stream.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Slow;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,6 +65,7 @@ class CompiledRecordCodecTest {
     }
 
     @Test
+    @Slow
     void eachDamagedByteHasTheSameOutcome() {
         var whole = write(cold, SAMPLES.getFirst());
         for (int at = 1; at < whole.length; at++) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.types.Immutability;
+import dev.gyre.testsupport.Slow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -98,6 +99,7 @@ class ValuesTest {
     }
 
     @Test
+    @Slow
     void flippedBitIsRefusedOrReadAsSomethingElse() {
         int refused = 0;
         int read = 0;

@@ -2,8 +2,8 @@ package dev.gyre.stream.control;
 
 import dev.gyre.stream.Mutant;
 import dev.gyre.stream.MutantList;
+import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
-import dev.gyre.testsupport.Soak;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -46,7 +46,7 @@ class ControlMutantsTest {
         MUTANTS.assertFirstIsDetected(folder);
     }
 
-    @Soak
+    @ReleaseCheck
     @TestFactory
     Stream<DynamicTest> everyMutantIsDetected(@TempDir Path folder) {
         return MUTANTS.allTests(folder);

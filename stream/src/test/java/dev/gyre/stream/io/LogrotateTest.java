@@ -7,7 +7,7 @@ import dev.gyre.stream.LocalJob;
 import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * continues in the rotated file for a while, as a server does until it reopens its log.
  *
  * <p>In an ordinary build, the writers, logrotate and the readers take turns, so nothing depends on timing. In the
- * soak profile, they also run at the same time, beside a job, with a rotation every second.
+ * release check, they also run at the same time, beside a job, with a rotation every second.
  */
 @Needs(Program.LOGROTATE)
 class LogrotateTest {
@@ -176,7 +176,7 @@ class LogrotateTest {
     }
 
     @Test
-    @Soak
+    @ReleaseCheck
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void logsThatAreRotatedEverySecondArriveComplete() throws IOException, InterruptedException {
         var job = Job.named("logs", flow -> {

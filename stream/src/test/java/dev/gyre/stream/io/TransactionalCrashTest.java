@@ -3,6 +3,7 @@ package dev.gyre.stream.io;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.testing.SinkKit;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,6 +99,7 @@ class TransactionalCrashTest {
     }
 
     @Test
+    @Slow
     void everyRecordIsShownOnceWhereverTheProcessEnds() throws IOException {
         assertThat(enumerate(false)).isGreaterThan(200);
     }

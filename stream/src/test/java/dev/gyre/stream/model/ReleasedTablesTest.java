@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.life.ReleasedEngine;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
-import dev.gyre.testsupport.Soak;
+import dev.gyre.testsupport.ReleaseCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Shows that the model finds the faults of release aacf66c0. For each, it searches for a seed that fails in that way, that
  * passes without the feature that causes the fault, and that passes on the current code.
  */
-@Soak
+@ReleaseCheck
 @Needs(Program.GIT)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // by JUnit

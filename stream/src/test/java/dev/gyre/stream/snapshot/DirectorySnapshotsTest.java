@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.StorageException;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -128,6 +129,7 @@ class DirectorySnapshotsTest {
     }
 
     @Test
+    @Slow
     void eachFlippedBitAndEachMissingByteIsRefused() throws IOException {
         var file = folder().resolve("a");
         try (var directory = new DirectorySnapshots(folder())) {

@@ -11,6 +11,7 @@ import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
+import dev.gyre.testsupport.Slow;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -126,6 +127,7 @@ class SnapshotPartTest {
     }
 
     @Test
+    @Slow
     void damageAnywhereIsRefusedWithObjectAndOffset() {
         var whole = joined(writer("part-1", 20).finish());
         for (int bit = 0; bit < whole.length * 8; bit++) {

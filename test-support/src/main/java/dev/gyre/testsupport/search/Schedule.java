@@ -63,10 +63,13 @@ final class Schedule {
     }
 
     private void planRound(Duration length) {
-        var share = length.multipliedBy(workers).dividedBy(sweeps.stream().mapToInt(Schedule::weight).sum());
+        var share = length.multipliedBy(workers)
+                .dividedBy(sweeps.stream().mapToInt(Schedule::weight).sum());
         var unit = Collections.max(List.of(share, SHORTEST_TURN));
         Collections.shuffle(sweeps, random);
-        for (var ofModule : sweeps.stream().collect(groupingBy(SweepMethod::module, LinkedHashMap::new, toList())).values()) {
+        for (var ofModule : sweeps.stream()
+                .collect(groupingBy(SweepMethod::module, LinkedHashMap::new, toList()))
+                .values()) {
             ofModule.forEach(sweep -> round.add(new Turn(sweep, unit.multipliedBy(weight(sweep)))));
         }
     }

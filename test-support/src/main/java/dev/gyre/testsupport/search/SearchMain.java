@@ -65,7 +65,12 @@ final class SearchMain {
         var now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
         var folder = Files.createDirectories(Path.of("target", "search", now));
         var heading = "Search at %s: %d min, sweeps: %d, workers: %d, at most %d s for a seed"
-                .formatted(commit, options.length().toMinutes(), sweeps.size(), options.workers(), options.seedLimit().toSeconds());
+                .formatted(
+                        commit,
+                        options.length().toMinutes(),
+                        sweeps.size(),
+                        options.workers(),
+                        options.seedLimit().toSeconds());
         System.out.println(heading);
         var search = new Search(sweeps, options, new Random(), folder, System.out::println);
         // The hook also reports a search that the user has interrupted.
@@ -73,7 +78,8 @@ final class SearchMain {
             search.stop();
             System.out.println();
             search.tally()
-                    .report(sweep -> sweeps.size() > CONSOLE_ROWS ? sweep.module().name() : sweep.toString())
+                    .report(sweep ->
+                            sweeps.size() > CONSOLE_ROWS ? sweep.module().name() : sweep.toString())
                     .forEach(System.out::println);
             save(heading, search.tally(), folder.resolve("report.txt"));
         }));

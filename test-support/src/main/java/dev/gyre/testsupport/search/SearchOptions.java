@@ -58,7 +58,9 @@ record SearchOptions(Duration length, List<String> names, Duration seedLimit, in
                 throw new IllegalArgumentException("no sweep matches \"" + name + "\"; --list shows their names");
             }
         }
-        return sweeps.stream().filter(sweep -> names.stream().anyMatch(sweep::matches)).toList();
+        return sweeps.stream()
+                .filter(sweep -> names.stream().anyMatch(sweep::matches))
+                .toList();
     }
 
     private static int positive(String name, @Nullable String value) {

@@ -49,7 +49,9 @@ final class Tally {
     }
 
     synchronized String summary() {
-        long visited = counts.values().stream().filter(count -> !count.equals(Count.ZERO)).count();
+        long visited = counts.values().stream()
+                .filter(count -> !count.equals(Count.ZERO))
+                .count();
         return String.format(
                 Locale.ROOT,
                 "%,d seeds passed and %,d failed, in %d of %d sweeps",
@@ -69,7 +71,12 @@ final class Tally {
         counts.forEach((sweep, count) -> rows.merge(rowOf.apply(sweep), count, Count::plus));
         var lines = new ArrayList<>(List.of("    passed  failed   seconds"));
         rows.forEach((name, count) -> lines.add(String.format(
-                Locale.ROOT, "%,10d %7d %9.1f  %s", count.passed(), count.failed(), count.time().toMillis() / 1e3, name)));
+                Locale.ROOT,
+                "%,10d %7d %9.1f  %s",
+                count.passed(),
+                count.failed(),
+                count.time().toMillis() / 1e3,
+                name)));
         skips.forEach((sweep, reason) -> lines.add("SKIPPED " + sweep + ": " + reason));
         failures.stream()
                 .sorted(Comparator.comparing(failure -> failure.sweep().toString()))

@@ -62,7 +62,8 @@ final class Worker implements AutoCloseable {
         command.addAll(JVM_OPTIONS);
         command.add("-D" + SeedLimit.PROPERTY + "=" + seedLimit.toSeconds());
         command.addAll(List.of("-cp", module.classPath(), WorkerMain.class.getName()));
-        var builder = new ProcessBuilder(command).directory(module.folder().toFile()).redirectErrorStream(true);
+        var builder =
+                new ProcessBuilder(command).directory(module.folder().toFile()).redirectErrorStream(true);
         builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
         this.process = builder.start();
         Thread.ofPlatform().daemon().start(this::readOutput);

@@ -21,7 +21,9 @@ class ScheduleTest {
     }
 
     private List<Turn> turns(int count) {
-        return Stream.generate(() -> schedule.next(Duration.ofMinutes(12)).orElseThrow()).limit(count).toList();
+        return Stream.generate(() -> schedule.next(Duration.ofMinutes(12)).orElseThrow())
+                .limit(count)
+                .toList();
     }
 
     @Test

@@ -29,7 +29,10 @@ class SearchOptionsTest {
     @ParameterizedTest
     @CsvSource({"1, abc", "1 stream, c", "1 LogTest, ab", "'1 LogTest#t*,Job*', bc", "--list * Planted, abcd"})
     void namesSelectModulesClassesAndMethods(String line, String ids) {
-        assertThat(String.join("", parse(line).select(SWEEPS).stream().map(SweepMethod::id).toList())).isEqualTo(ids);
+        assertThat(String.join(
+                        "",
+                        parse(line).select(SWEEPS).stream().map(SweepMethod::id).toList()))
+                .isEqualTo(ids);
     }
 
     @ParameterizedTest
@@ -41,6 +44,8 @@ class SearchOptionsTest {
         "1 raft Log, no sweep matches \"Log\""
     })
     void mistakeIsNamed(String line, String message) {
-        assertThatIllegalArgumentException().isThrownBy(() -> parse(line).select(SWEEPS)).withMessageContaining(message);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> parse(line).select(SWEEPS))
+                .withMessageContaining(message);
     }
 }

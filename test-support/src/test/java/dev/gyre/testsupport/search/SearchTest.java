@@ -21,7 +21,12 @@ class SearchTest {
         var names = Stream.of(methods).map("PlantedSweeps#"::concat).toList();
         var options = new SearchOptions(Duration.ofMinutes(2), names, seedLimit, 1);
         try (var worker = new Worker(MODULE, seedLimit)) {
-            var search = new Search(options.select(worker.list(List.of(PlantedSweeps.class.getName()))), options, new Random(1), logs, System.out::println);
+            var search = new Search(
+                    options.select(worker.list(List.of(PlantedSweeps.class.getName()))),
+                    options,
+                    new Random(1),
+                    logs,
+                    System.out::println);
             search.run();
             return search.tally();
         }
@@ -32,7 +37,8 @@ class SearchTest {
     }
 
     private static List<Long> replayedSeeds(Tally tally, String method) {
-        return Pattern.compile("replay: mvn test -pl test-support -am -Dtest='PlantedSweeps#" + method + "' -Dgyre.seed=(\\d+)")
+        return Pattern.compile("replay: mvn test -pl test-support -am -Dtest='PlantedSweeps#" + method
+                        + "' -Dgyre.seed=(\\d+)")
                 .matcher(report(tally))
                 .results()
                 .map(command -> Long.parseLong(command.group(1)))

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares the checkers with an exhaustive search, on thousands of tiny histories of each kind. */
 final class BruteForceTest {
-    private static final int HISTORIES = Effort.scale(2_000, 20_000);
+    private static final int HISTORIES = Effort.trials(Effort.scale(2_000, 20_000));
 
     /** How often a judge and a checker found a model to hold or not. */
     private static final class Tally {

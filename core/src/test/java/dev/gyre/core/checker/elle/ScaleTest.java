@@ -7,6 +7,7 @@ import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.history.Operation;
 import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -16,6 +17,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 /** Checks histories of up to 100,000 transactions. The times are printed, but not asserted. */
+@Slow
 final class ScaleTest {
     private static final int TRANSACTIONS = Effort.scale(20_000, 100_000);
     private static final int CONCURRENCY = 20;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.history.Operation;
+import dev.gyre.testsupport.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -302,6 +303,7 @@ final class KafkaCheckerTest {
 
     /** Offsets are spread up to 10^12; the figure is printed, and no time is asserted. */
     @Test
+    @Slow
     void hugeOffsetsCostNothing() {
         var random = new SplittableRandom(1);
         int processes = 20;
