@@ -58,9 +58,25 @@ provide_postgres() {
     fi
 }
 
+# Only a link goes on the PATH, so that the other tests keep Debian's version.
+provide_postgres_18() {
+    ! command -v initdb-18 >/dev/null || return 0
+    if ! command -v micromamba >/dev/null; then
+        echo "Install micromamba, or link the initdb of PostgreSQL 18 as initdb-18 on the PATH" >&2
+        return 1
+    fi
+    micromamba create -q -y -p "$tools/postgres-18" -c conda-forge postgresql=18
+    # The server does not run as root.
+    chmod a+x "$tools"
+    chmod -R a+rX "$tools/postgres-18"
+    mkdir -p "$tools/usr/bin"
+    ln -s "$tools/postgres-18/bin/initdb" "$tools/usr/bin/initdb-18"
+}
+
 # Provides each constant of dev.gyre.testsupport.Program.
 provide_test_programs() {
     provide_postgres
+    provide_postgres_18
     installed git git
     installed ip iproute2
     installed mariadbd mariadb-server-core

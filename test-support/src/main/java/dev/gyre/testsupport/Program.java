@@ -21,6 +21,10 @@ public enum Program {
     PGBENCH("pgbench", "apt-get install postgresql"),
     PGBOUNCER("pgbouncer", "apt-get install pgbouncer"),
     POSTGRES("initdb", "apt-get install postgresql"),
+    /** A link to the {@code initdb} of version 18. Its own name keeps it from replacing {@link #POSTGRES}. */
+    POSTGRES_18(
+            "initdb-18",
+            "micromamba create -p FOLDER -c conda-forge postgresql=18, and link FOLDER/bin/initdb as initdb-18 on the PATH"),
     PROMTOOL("promtool", "apt-get install prometheus"),
     STRACE("strace", "apt-get install strace");
 

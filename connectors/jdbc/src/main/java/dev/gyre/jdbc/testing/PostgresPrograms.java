@@ -33,12 +33,15 @@ record PostgresPrograms(Path bin, List<String> asUser) {
                 .map(version -> version.toPath().resolve("bin"));
         return Stream.of(named, path, debian)
                 .flatMap(folders -> folders)
-                .filter(each ->
-                        Files.isExecutable(each.resolve("initdb")) && Files.isExecutable(each.resolve("postgres")))
+                .filter(PostgresPrograms::areIn)
                 .findFirst()
                 .orElseThrow(() -> new FileNotFoundException(
                         "PostgreSQL is not installed. Install it (apt-get install postgresql), or give the"
                                 + " folder of initdb with -Dpostgres.bin=…"));
+    }
+
+    static boolean areIn(Path folder) {
+        return Files.isExecutable(folder.resolve("initdb")) && Files.isExecutable(folder.resolve("postgres"));
     }
 
     /**

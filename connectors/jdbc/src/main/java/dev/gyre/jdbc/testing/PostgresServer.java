@@ -53,8 +53,7 @@ public final class PostgresServer implements AutoCloseable {
     private final int port;
     private Process server;
 
-    private PostgresServer() throws IOException {
-        var bin = PostgresPrograms.find();
+    private PostgresServer(Path bin) throws IOException {
         folder = Files.createTempDirectory("gyre-postgres");
         programs = new PostgresPrograms(bin, PostgresPrograms.asUser(folder));
         log().deleteOnExit();
@@ -76,7 +75,22 @@ public final class PostgresServer implements AutoCloseable {
      * @throws IOException if the server does not start; the message contains its log
      */
     public static PostgresServer start() throws IOException {
-        return new PostgresServer();
+        return new PostgresServer(PostgresPrograms.find());
+    }
+
+    /**
+     * Starts a server of a given installation, so that one JVM can test several versions of PostgreSQL.
+     *
+     * @param bin the folder of {@code initdb} and {@code postgres}
+     * @throws FileNotFoundException if the folder lacks these executables
+     * @throws IOException if the server does not start; the message contains its log
+     * @since 0.4.0
+     */
+    public static PostgresServer start(Path bin) throws IOException {
+        if (!PostgresPrograms.areIn(bin)) {
+            throw new FileNotFoundException(bin + " does not contain the executables initdb and postgres");
+        }
+        return new PostgresServer(bin.toAbsolutePath());
     }
 
     /** Returns the JDBC URL of the database {@code postgres}, for the superuser. No password is needed. */
