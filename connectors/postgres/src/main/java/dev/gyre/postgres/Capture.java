@@ -14,9 +14,6 @@ record Capture<T>(
         RowType<T> type,
         String slot,
         boolean hasTruncations) {
-    static final String START_AGAIN =
-            "To load the table again, empty the job's output, and start it without its state and with a new slot";
-
     /** The seconds after which a server that does not answer counts as unreachable. */
     private static final String TIMEOUT_SECONDS = "60";
 
@@ -65,7 +62,25 @@ record Capture<T>(
 
     /** Returns the failure for changes that the server no longer has. */
     PermanentFailure loss(String cause) {
-        return failure("has lost changes, because " + cause + ". " + START_AGAIN);
+        return failure("has lost changes, because " + cause + ". " + startAgain());
+    }
+
+    /** Returns the advice for a job that cannot resume. */
+    String startAgain() {
+        return "To load the table again, empty the job's output, and start it without its state and with a new slot. "
+                + removal();
+    }
+
+    /** Returns the advice for a slot and a publication that the job no longer needs. Either may be missing. */
+    String removal() {
+        return "An unused slot retains the server's log. Unless another reader uses this slot or its publication, run"
+                + " SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = '" + slot
+                + "'; DROP PUBLICATION IF EXISTS " + publication();
+    }
+
+    /** Returns the name of the publication, quoted for SQL. */
+    String publication() {
+        return '"' + slot + '"';
     }
 
     /** Leaves out the URL and the properties, which may contain a password. */

@@ -9,14 +9,17 @@ import java.util.stream.Collectors;
 /**
  * What the catalog says about a table whose changes can be captured.
  *
+ * @param schema quoted where necessary
  * @param name qualified, and quoted where necessary
  * @param key the columns of the primary key, in its order
  */
-record CapturedTable(long oid, String name, List<Column> columns, List<Column> key) {
+record CapturedTable(long oid, String schema, String name, List<Column> columns, List<Column> key) {
     private static final String TABLE = """
         SELECT c.oid, format('%I.%I', n.nspname, c.relname), c.relkind = 'r' AND c.relpersistence = 'p'
                        AND NOT EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid),
-               c.relreplident = 'f', current_setting('wal_level')
+               c.relreplident = 'f', current_setting('wal_level'),
+               (SELECT min(attname::text) FROM pg_attribute WHERE attrelid = c.oid AND attgenerated = 'v'),
+               quote_ident(n.nspname)
         FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace WHERE c.oid = to_regclass(?)""";
 
     private static final String COLUMNS = """
@@ -29,7 +32,7 @@ record CapturedTable(long oid, String name, List<Column> columns, List<Column> k
         WHERE attrelid = ?::oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY place, attnum""";
 
     /**
-     * A column that is in the log, as generated ones are not.
+     * A column that is not generated.
      *
      * @param type the internal name of its type, or of the base type of its domain, such as {@code int4}
      * @param cast the SQL that gives a preceding text the column's type and collation
@@ -57,9 +60,10 @@ record CapturedTable(long oid, String name, List<Column> columns, List<Column> k
             throw capture.failure(
                     "is a view, has child tables, or is partitioned, unlogged or foreign. Only the changes of an ordinary table can be captured");
         }
-        if (!Sql.isTrue(table.get(3))) {
+        if (!table.get(5).isEmpty()) {
             throw capture.failure(
-                    "does not log the old values of its rows. Run ALTER TABLE " + name + " REPLICA IDENTITY FULL");
+                    "has the virtual generated column " + table.get(5)
+                            + ", so the server would refuse its updates and deletions if it were captured. Replace the column with a STORED one");
         }
 
         var columns = new ArrayList<Column>();
@@ -77,7 +81,21 @@ record CapturedTable(long oid, String name, List<Column> columns, List<Column> k
         if (misfit.isPresent()) {
             throw capture.failure(misfit.get());
         }
-        return new CapturedTable(Long.parseLong(table.getFirst()), name, List.copyOf(columns), List.copyOf(key));
+        // This comes last, so that nobody alters a table that is then refused for another reason.
+        if (!Sql.isTrue(table.get(3))) {
+            throw capture.failure("does not log the old values of its rows. " + identityAdvice(connection, name));
+        }
+        return new CapturedTable(
+                Long.parseLong(table.getFirst()), table.get(6), name, List.copyOf(columns), List.copyOf(key));
+    }
+
+    private static String identityAdvice(Connection connection, String name) throws SQLException {
+        var partial = Publication.omittingColumnsOf(connection, name);
+        return partial.isEmpty()
+                ? "Run ALTER TABLE " + name + " REPLICA IDENTITY FULL, with a lock_timeout if the table is in use"
+                : "It needs REPLICA IDENTITY FULL, but the server would then refuse its updates and deletions, because the publications "
+                        + partial
+                        + " have a column list or omit generated columns. Make them publish all columns first";
     }
 
     /** Returns the columns of the key as a list in SQL. */

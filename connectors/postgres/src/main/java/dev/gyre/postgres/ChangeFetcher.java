@@ -1,5 +1,6 @@
 package dev.gyre.postgres;
 
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.connector.BackgroundThread;
 import java.sql.Connection;
@@ -14,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The task of a reader's background thread. It loads the table, follows the log, and reconnects after an outage. */
-record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundThread.Task {
+record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed, Setup setup) implements BackgroundThread.Task {
     private static final Logger log = LoggerFactory.getLogger(ChangeFetcher.class);
 
     /** The beginnings of the SQLSTATEs that no retry ends: unsupported, data, login, database, syntax or rights, configuration. */
@@ -32,8 +33,8 @@ record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundT
     @Override
     public void run(BackgroundThread self) throws InterruptedException {
         while (!self.isClosed()) {
-            try (var control = capture.connect()) {
-                read(control, self);
+            try {
+                connectAndRead(self);
             } catch (SQLException e) {
                 var state = Objects.requireNonNullElse(e.getSQLState(), "");
                 if (PERMANENT_STATES.stream().anyMatch(state::startsWith)) {
@@ -49,11 +50,23 @@ record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundT
         }
     }
 
+    private void connectAndRead(BackgroundThread self) throws SQLException, InterruptedException {
+        try (var control = capture.connect()) {
+            setup.retain(control);
+            read(control, self);
+        } catch (PermanentFailure e) {
+            // The migration that has caused this failure may also have made the publication harmful.
+            try (var control = capture.connect()) {
+                new Publication(control, capture).keepTableWritable();
+            } catch (SQLException unchecked) {
+                e.addSuppressed(unchecked);
+            }
+            throw e;
+        }
+    }
+
     private void read(Connection control, BackgroundThread self) throws SQLException, InterruptedException {
         var table = CapturedTable.of(control, capture);
-        if (capture.hasTruncations()) {
-            TruncateTrigger.require(control, capture, table);
-        }
         var slot = new Slot(control, capture);
         var from = feed.position();
         if (from.isStart()) {
@@ -61,22 +74,27 @@ record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundT
             if (feed.hasFoundSlot == null) {
                 feed.hasFoundSlot = slot.exists();
             }
+            if (self.isClosed()) {
+                return;
+            }
             feed.creatingSinceNanos = OptionalLong.of(System.nanoTime());
             try {
-                slot.create(table);
+                from = setup.create(control, table);
             } finally {
                 feed.creatingSinceNanos = OptionalLong.empty();
             }
-            from = new Position(slot.origin(table), slot.range().confirmed(), 0, List.of(), 0);
         }
         check(slot, from);
+        if (capture.hasTruncations() && !feed.position().isStart()) {
+            TruncateTrigger.require(control, capture, table);
+        }
 
         if (feed.position().isLoading()) {
             feed.status = ReadStatus.BEHIND;
             new InitialLoad<>(capture, table, control, feed).run(from, self);
             feed.flush();
         }
-        if (!self.isClosed()) {
+        if (!self.isClosed() && !feed.position().isLoading()) {
             // Closing the connection frees the slot at once. Closing the stream would read the rest of a transaction.
             try (var replication = capture.connectForReplication()) {
                 follow(
@@ -130,8 +148,10 @@ record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed) implements BackgroundT
 
     /** Fails unless the slot continues at {@code position}, and updates the lag and the warnings. */
     private void check(Slot slot, Position position) throws SQLException {
+        var publication = new Publication(slot.control(), capture);
+        publication.keepTableWritable();
         var range = slot.rangeFrom(position);
-        var origin = slot.origin(CapturedTable.of(slot.control(), capture));
+        var origin = publication.origin(CapturedTable.of(slot.control(), capture));
         if (!origin.equals(position.origin())) {
             throw capture.loss(
                     "its server, its primary key or its publication has changed, or it was created again: the job has read "

@@ -20,17 +20,26 @@ final class ChangeReader<T> implements Source.Partition<Change<T>> {
 
     private static final Duration NOTABLE_WAIT = Duration.ofSeconds(5);
 
+    /** The longest wait for the removal of an unused slot. A process often exits as soon as its job has failed. */
+    private static final Duration UNDO_TIMEOUT = Duration.ofSeconds(5);
+
     private final Capture<T> capture;
     private final Feed<T> feed;
+    private final Setup setup;
     private final BackgroundThread thread;
     private Iterator<Step<T>> steps = Collections.emptyIterator();
     private Position position;
+
+    /** Whether no snapshot can have a position in the slot. */
+    private boolean mayUndoSetup;
 
     ChangeReader(Capture<T> capture, Position position, ReadAhead readAhead) {
         this.capture = capture;
         this.position = position;
         this.feed = new Feed<>(readAhead.newQueue(this::wake), position);
-        this.thread = BackgroundThread.start("postgres-" + capture.slot(), new ChangeFetcher<>(capture, feed));
+        this.mayUndoSetup = position.isStart();
+        this.setup = new Setup(capture);
+        this.thread = BackgroundThread.start("postgres-" + capture.slot(), new ChangeFetcher<>(capture, feed, setup));
     }
 
     private void wake() {
@@ -93,6 +102,7 @@ final class ChangeReader<T> implements Source.Partition<Change<T>> {
 
     @Override
     public Object position() {
+        mayUndoSetup &= position.isStart();
         return position.stored();
     }
 
@@ -106,5 +116,24 @@ final class ChangeReader<T> implements Source.Partition<Change<T>> {
     public void close() {
         thread.close();
         feed.queue.close();
+        if (mayUndoSetup) {
+            mayUndoSetup = false;
+            undoSetup();
+        }
+    }
+
+    private void undoSetup() {
+        var undoing = BackgroundThread.start("postgres-undo-" + capture.slot(), self -> {
+            try (self) {
+                setup.undo(thread, self);
+            }
+        });
+        try {
+            if (setup.hasBegun()) {
+                undoing.join(UNDO_TIMEOUT);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

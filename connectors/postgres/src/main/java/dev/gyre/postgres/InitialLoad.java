@@ -9,12 +9,36 @@ import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the rows of a table that are not loaded yet, as one {@linkplain Position.Part part}. */
-record InitialLoad<T>(Capture<T> capture, CapturedTable table, Connection control, Feed<T> feed) {
+/**
+ * Reads the rows of a table that are not loaded yet, as one {@linkplain Position.Part part}.
+ *
+ * <p>A statement such as {@code ALTER TABLE} waits for the lock of the load, and all other users of the table wait behind that
+ * statement. The part therefore ends as soon as it blocks another session.
+ */
+final class InitialLoad<T> {
     private static final int FETCH_ROWS = 500;
+
+    /** The time between two checks of the server, and so about the longest for which the load blocks a session. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** Loads until the table ends or {@code self} is closed. */
+    private static final String IS_BLOCKING = """
+        SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND locktype = 'relation'
+                                                  AND ?::int = ANY (pg_blocking_pids(pid)))""";
+
+    private final Capture<T> capture;
+    private final CapturedTable table;
+    private final Connection control;
+    private final Feed<T> feed;
+    private long checkedNanos = System.nanoTime();
+
+    InitialLoad(Capture<T> capture, CapturedTable table, Connection control, Feed<T> feed) {
+        this.capture = capture;
+        this.table = table;
+        this.control = control;
+        this.feed = feed;
+    }
+
+    /** Loads until the table ends, another session needs its lock, or {@code self} is closed. */
     void run(Position from, BackgroundThread self) throws SQLException, InterruptedException {
         if (from.parts().isEmpty()) {
             awaitOpenTransactions(self);
@@ -26,6 +50,10 @@ record InitialLoad<T>(Capture<T> capture, CapturedTable table, Connection contro
                     connection,
                     "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY; SET LOCAL enable_sort = off;"
                             + " LOCK TABLE ONLY " + table.name() + " IN ACCESS SHARE MODE");
+            if (!CapturedTable.of(control, capture).equals(table)) {
+                return; // it was altered while the load waited
+            }
+            var pid = Sql.value(connection, "SELECT pg_backend_pid()");
             var snapshot = Visibility.parse(Sql.value(connection, "SELECT pg_current_snapshot()"));
             long horizon = flushLog();
 
@@ -40,7 +68,10 @@ record InitialLoad<T>(Capture<T> capture, CapturedTable table, Connection contro
             try (var query = Sql.prepare(connection, select(columns, !loaded.isEmpty()), loaded)) {
                 query.setFetchSize(FETCH_ROWS);
                 try (var rows = query.executeQuery()) {
-                    while (awaitRoom(self) && rows.next()) {
+                    while (rows.next()) {
+                        if (!awaitRoom(pid, self)) {
+                            return;
+                        }
                         var row = values(rows, columns.size());
                         var part = new Position.Part(snapshot, binder.key(row));
                         feed.add(from.with(part, horizon), length(row), step -> binder.convert(null, row, step));
@@ -87,11 +118,24 @@ record InitialLoad<T>(Capture<T> capture, CapturedTable table, Connection contro
                 + table.keyList();
     }
 
-    private boolean awaitRoom(BackgroundThread self) throws InterruptedException {
-        while (!self.isClosed() && !feed.hasRoom()) {
+    /** Waits until the feed has room for a row. Returns false if the load, whose server process is {@code pid}, must stop. */
+    private boolean awaitRoom(String pid, BackgroundThread self) throws SQLException, InterruptedException {
+        while (!self.isClosed() && !isBlocking(pid)) {
+            if (feed.hasRoom()) {
+                return true;
+            }
             self.pause(PAUSE);
         }
-        return !self.isClosed();
+        return false;
+    }
+
+    private boolean isBlocking(String pid) throws SQLException {
+        if (System.nanoTime() - checkedNanos < PAUSE.toNanos()) {
+            return false;
+        }
+        boolean isBlocking = Sql.isTrue(Sql.value(control, IS_BLOCKING, pid));
+        checkedNanos = System.nanoTime();
+        return isBlocking;
     }
 
     private static @Nullable String[] values(ResultSet rows, int count) throws SQLException {

@@ -11,7 +11,7 @@ import java.util.List;
  * connection, so after an interruption the rest is read in a later one, as another {@link Part}. The log is then read from
  * before the first snapshot. A change is left out if the snapshot in which its key was loaded has already seen it.
  *
- * @param origin see {@link Slot#origin}; empty at the start
+ * @param origin see {@link Publication#origin}; empty at the start
  * @param lsn the position in the log before which all commits have been read
  * @param skip the number of changes of the next transaction that have been read
  * @param parts the parts of the initial load, until the log has been read up to {@code horizon}

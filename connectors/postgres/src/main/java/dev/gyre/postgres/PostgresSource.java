@@ -18,8 +18,9 @@ import java.util.TreeMap;
  * }</pre>
  *
  * <p>The table needs a primary key and {@code REPLICA IDENTITY FULL}, and the server {@code wal_level = logical}. The source
- * creates its replication slot and its publication. The server keeps its log until the job has committed a snapshot, so
- * drop the slot of a job that has ended for good.
+ * creates its replication slot and its publication, and removes them if the job ends before its first snapshot. The server
+ * keeps its log until the job has committed a snapshot, so drop the slot of a job that has ended for good. A table with a
+ * virtual generated column is refused, because publishing it would prevent its updates.
  *
  * <p>Instances are immutable. See {@code docs/reference/connectors/postgres.md}.
  *
@@ -82,6 +83,7 @@ public final class PostgresSource<T> implements Source<Change<T>> {
     @Override
     public void checkInputAtStart() {
         try (var control = capture.connect()) {
+            new Publication(control, capture).keepTableWritable();
             CapturedTable.of(control, capture);
         } catch (SQLException e) {
             throw capture.failure("cannot be read: " + e.getMessage(), e);

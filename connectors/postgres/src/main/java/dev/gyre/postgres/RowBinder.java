@@ -4,6 +4,7 @@ import dev.gyre.core.types.Presence;
 import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.RawRecord;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -29,10 +30,13 @@ final class RowBinder<T> {
         this.capture = capture;
         this.columns = columns;
         this.components = capture.type().components();
+        var ordinary = table.columns().stream().map(CapturedTable.Column::name).toList();
         this.indexes = components.stream()
                 .mapToInt(component -> IntStream.range(0, columns.size())
                         .filter(i -> component.matches(columns.get(i)))
-                        .findFirst()
+                        .boxed()
+                        // A row may include a generated column whose name matches too.
+                        .max(Comparator.comparing(i -> ordinary.contains(columns.get(i))))
                         .orElse(ABSENT))
                 .toArray();
         this.keyIndexes = table.key().stream()

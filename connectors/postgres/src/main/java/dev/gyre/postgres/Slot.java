@@ -2,32 +2,22 @@ package dev.gyre.postgres;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.List;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.LogSequenceNumber;
 import org.postgresql.replication.PGReplicationStream;
 
-/** The replication slot and the publication of a source, which have the same name. */
+/** The replication slot of a source. */
 record Slot(Connection control, Capture<?> capture) {
     /** The SQLSTATE of a slot that cannot be used yet. */
     private static final String IN_USE = "55006";
-
-    private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
     private static final String SLOT = """
         SELECT plugin = 'pgoutput' AND database = current_database(), wal_status = 'lost',
                confirmed_flush_lsn - '0/0', pg_current_wal_flush_lsn() - '0/0'
         FROM pg_replication_slots WHERE slot_name = ?""";
 
-    /** Row filters and column lists are read as JSON, because servers before version 15 do not have them. */
-    private static final String PUBLICATION = """
-        SELECT pubinsert AND pubupdate AND pubdelete AND pubtruncate
-                   AND to_jsonb(r) ->> 'prqual' IS NULL AND to_jsonb(r) ->> 'prattrs' IS NULL
-                   AND EXISTS (SELECT FROM pg_publication_tables t
-                               WHERE t.pubname = p.pubname AND format('%I.%I', schemaname, tablename) = ?),
-               coalesce(r.oid, p.oid), (SELECT system_identifier FROM pg_control_system())
-        FROM pg_publication p LEFT JOIN pg_publication_rel r ON r.prpubid = p.oid AND r.prrelid = ?::oid
-        WHERE p.pubname = ?""";
+    private static final String IN_DATABASE =
+            " FROM pg_replication_slots WHERE slot_name = ? AND database = current_database()";
 
     /**
      * Two positions in the server's log.
@@ -42,45 +32,26 @@ record Slot(Connection control, Capture<?> capture) {
         return !Sql.rows(control, SLOT, capture.slot()).isEmpty();
     }
 
-    /** Creates the publication and the slot unless they exist. This waits for the open transactions that have written. */
-    void create(CapturedTable table) throws SQLException {
-        if (publication(table).isEmpty()) {
-            var statement = "CREATE PUBLICATION \"" + capture.slot() + "\" FOR TABLE ONLY " + table.name();
-            try {
-                Sql.run(control, statement);
-            } catch (SQLException e) {
-                if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
-                    throw capture.failure("needs a publication, which this user may not create. Run " + statement, e);
-                }
-                throw e;
-            }
-        }
-        if (!exists()) {
-            Sql.value(control, "SELECT pg_create_logical_replication_slot(?, 'pgoutput')", capture.slot());
-        }
+    /** Creates the slot. This waits for the open transactions that have written. */
+    void create() throws SQLException {
+        Sql.value(control, "SELECT pg_create_logical_replication_slot(?, 'pgoutput')", capture.slot());
     }
 
-    private List<List<String>> publication(CapturedTable table) throws SQLException {
-        return Sql.rows(control, PUBLICATION, table.name(), String.valueOf(table.oid()), capture.slot());
+    /** Drops the slot if it exists. */
+    void drop() throws SQLException {
+        Sql.rows(control, "SELECT pg_drop_replication_slot(slot_name)" + IN_DATABASE, capture.slot());
     }
 
-    /**
-     * Returns a text that stays the same as long as the slot's changes continue those that were read before. It names the server,
-     * the table, its key, and the table's entry in the publication, which is new if the table was taken out for a time.
-     */
-    String origin(CapturedTable table) throws SQLException {
-        var found = publication(table);
-        if (found.isEmpty() || !Sql.isTrue(found.getFirst().get(0))) {
-            throw capture.failure("needs the publication " + capture.slot()
-                    + ", with all its rows, columns and kinds of change, but that "
-                    + (found.isEmpty()
-                            ? "has been dropped"
-                            : "publishes less, or was made for another table than the one that has this name now")
-                    + ". " + Capture.START_AGAIN);
-        }
-        return "server " + found.getFirst().get(2) + ", table " + table.oid() + ", key "
-                + table.key().stream().map(CapturedTable.Column::number).toList() + ", publication "
-                + found.getFirst().get(1);
+    /** Returns whether a connection is using the slot. */
+    boolean isActive() throws SQLException {
+        return !Sql.rows(control, "SELECT" + IN_DATABASE + " AND active", capture.slot())
+                .isEmpty();
+    }
+
+    /** Returns whether a reader has confirmed a position after {@code lsn}. */
+    boolean isPast(long lsn) throws SQLException {
+        var query = "SELECT" + IN_DATABASE + " AND confirmed_flush_lsn - '0/0' > ?::numeric";
+        return !Sql.rows(control, query, capture.slot(), String.valueOf(lsn)).isEmpty();
     }
 
     /**

@@ -9,6 +9,9 @@ import java.util.Objects;
 
 /** Statements and small queries, whose values are all text. */
 final class Sql {
+    static final String INSUFFICIENT_PRIVILEGE = "42501";
+    static final String QUERY_CANCELED = "57014";
+
     private Sql() {}
 
     static void run(Connection connection, String sql) throws SQLException {

@@ -10,14 +10,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It emits transactional messages, whose first character says what follows: the names of the columns, one row, or the end.
  * Names and values are in PostgreSQL's text form of a row. Unlike a {@code DELETE}, this fires no other triggers and checks no
- * foreign keys. In a transaction with its own snapshot the trigger might miss rows, so it writes nothing there.
+ * foreign keys. In a transaction with its own snapshot the trigger might miss rows, so it writes nothing there. Nor does it
+ * if it lacks a privilege. In both cases the truncation succeeds, and the job fails.
  */
 final class TruncateTrigger {
     static final char COLUMNS = 'C';
     static final char ROW = 'R';
     static final char END = 'E';
 
-    private static final String INSUFFICIENT_PRIVILEGE = "42501";
+    /** Writers queue behind a statement that waits for the table's lock, so such a statement gives up soon. */
+    private static final String BEGIN = "BEGIN; SET LOCAL lock_timeout = '100ms'";
 
     /** The first version of the server that passes messages on to {@code pgoutput}. */
     private static final int MIN_VERSION = 14;
@@ -39,12 +41,16 @@ BEGIN
     PERFORM pg_logical_emit_message(true, prefix, 'E'::text);
   END IF;
   RETURN NULL;
+EXCEPTION WHEN insufficient_privilege THEN
+  RAISE WARNING 'gyre_truncate cannot log the rows of %: %', TG_RELID::regclass, SQLERRM;
+  RETURN NULL;
 END $$""";
 
-    private static final String NAMES = """
-SELECT format('%I.%I', nspname, 'gyre_truncate_' || c.oid),
-       EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgname = 'gyre_truncate' AND tgenabled <> 'D')
-FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = ?::oid""";
+    /** The function of an existing trigger, and whether it lacks the exception handler and this user may replace it. */
+    private static final String EXISTING = """
+SELECT p.oid::regprocedure,
+       prosrc NOT LIKE '%EXCEPTION WHEN%' AND pg_has_role(proowner, 'USAGE') AND has_schema_privilege(pronamespace, 'CREATE')
+FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid WHERE tgrelid = ?::oid AND tgname = 'gyre_truncate' AND tgenabled <> 'D'""";
 
     private TruncateTrigger() {}
 
@@ -53,40 +59,57 @@ FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid = ?::oid
         return "gyre truncate " + table.oid();
     }
 
-    /** Creates the trigger of a table unless it has one. */
-    static void require(Connection control, Capture<?> capture, CapturedTable table) throws SQLException {
+    /** Creates the trigger of a table unless it has one, and returns whether it did. */
+    static boolean require(Connection control, Capture<?> capture, CapturedTable table) throws SQLException {
         if (control.getMetaData().getDatabaseMajorVersion() < MIN_VERSION) {
             throw capture.failure(
                     "is on a server that cannot log truncated rows. truncations() needs PostgreSQL " + MIN_VERSION);
         }
-        var names = Sql.rows(control, NAMES, String.valueOf(table.oid())).getFirst();
-        if (Sql.isTrue(names.get(1))) {
-            return;
+        var existing = Sql.rows(control, EXISTING, String.valueOf(table.oid()));
+        if (!existing.isEmpty()) {
+            if (Sql.isTrue(existing.getFirst().get(1))) {
+                Sql.run(
+                        control,
+                        "CREATE OR REPLACE FUNCTION " + existing.getFirst().get(0) + " " + FUNCTION);
+            }
+            return false;
         }
-        var function = names.getFirst();
+        var function = function(table);
         var statements = String.join(
                 ";\n",
-                "DROP FUNCTION IF EXISTS " + function + " CASCADE",
+                BEGIN,
+                removal(table),
                 "CREATE FUNCTION " + function + "() " + FUNCTION,
                 "CREATE TRIGGER gyre_truncate BEFORE TRUNCATE ON " + table.name() + " EXECUTE FUNCTION " + function
                         + "()",
                 "REVOKE EXECUTE ON FUNCTION " + function + " FROM PUBLIC",
-                "ALTER TABLE " + table.name() + " ENABLE ALWAYS TRIGGER gyre_truncate");
+                "ALTER TABLE " + table.name() + " ENABLE ALWAYS TRIGGER gyre_truncate",
+                "COMMIT");
         try {
-            // The statements form one transaction. While it waits for its lock, writers wait too, so it gives up soon
-            // and is retried.
-            Sql.run(control, "SET lock_timeout = '1s'");
             Sql.run(control, statements);
-            Sql.run(control, "RESET lock_timeout");
+            return true;
         } catch (SQLException e) {
-            if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+            if (Sql.INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 throw capture.failure(
                         "needs a trigger for truncations(), which this user may not create. Run as the table's owner:\n"
-                                + statements,
+                                + statements + ";",
                         e);
             }
             throw e;
         }
+    }
+
+    static void drop(Connection control, CapturedTable table) throws SQLException {
+        Sql.run(control, BEGIN + "; " + removal(table) + "; COMMIT");
+    }
+
+    /** Returns the statement that drops the trigger and its function. */
+    static String removal(CapturedTable table) {
+        return "DROP FUNCTION IF EXISTS " + function(table) + " CASCADE";
+    }
+
+    private static String function(CapturedTable table) {
+        return table.schema() + ".gyre_truncate_" + table.oid();
     }
 
     /** Returns the values of a message with a row or with the names of the columns. */

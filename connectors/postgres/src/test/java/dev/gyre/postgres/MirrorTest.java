@@ -6,6 +6,7 @@ import dev.gyre.jdbc.JdbcSink;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.testsupport.Slow;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** Runs the job of docs/reference/connectors/postgres.md. */
+@Slow
 @Timeout(120)
 class MirrorTest {
     record Order(long id, String customer, BigDecimal amount) {}

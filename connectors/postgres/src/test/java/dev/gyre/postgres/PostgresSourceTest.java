@@ -7,6 +7,8 @@ import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.testing.SourceKit;
+import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -23,13 +25,18 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Slow
 @Timeout(120)
 class PostgresSourceTest {
     record Item(int id, String name) {}
 
     private static final Change<Item> FIRST = Change.insert(new Item(1, "a"));
 
-    private final TestDatabase database = TestDatabase.create();
+    private final TestDatabase database = TestDatabase.create(version());
+
+    Program version() {
+        return Program.POSTGRES;
+    }
 
     @AfterEach
     void dropDatabase() {
@@ -226,7 +233,7 @@ class PostgresSourceTest {
             database.run("INSERT INTO t VALUES (2, 'b')");
             assertThat(reading.next(1)).containsExactly(Change.insert(new Item(2, "b")));
 
-            TestDatabase.server().kill();
+            database.server().kill();
             try {
                 reading.until(() -> reading.partition().statusAfterPoll() == ReadStatus.UNREACHABLE);
                 assertThat(reading.partition().partitionWarnings())
@@ -234,7 +241,7 @@ class PostgresSourceTest {
                         .asString()
                         .contains("cannot be read at the moment");
             } finally {
-                TestDatabase.server().restart();
+                database.server().restart();
             }
             database.run("INSERT INTO t VALUES (3, 'c')");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.stream.api.Change;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
+import dev.gyre.testsupport.Slow;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests that the changes form the table exactly, wherever the load and the log are interrupted. */
+@Slow
 @Timeout(3600)
 class RandomChangesTest {
     record Cell(String shelf, int place, long amount) {

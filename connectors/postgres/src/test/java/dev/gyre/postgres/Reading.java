@@ -24,8 +24,12 @@ final class Reading<T> implements Output<Change<T>>, AutoCloseable {
     }
 
     Reading(PostgresSource<T> source, Optional<Object> position) {
+        this(source, source.open("changes", position));
+    }
+
+    Reading(PostgresSource<T> source, Source.Partition<Change<T>> partition) {
         this.source = source;
-        this.partition = source.open("changes", position);
+        this.partition = partition;
     }
 
     Source.Partition<Change<T>> partition() {

@@ -8,31 +8,37 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
-import org.jspecify.annotations.Nullable;
 
 /** A database of one test, on a shared server. Its slot has its name, and is dropped with it. */
-record TestDatabase(String name) implements AutoCloseable {
+record TestDatabase(PostgresServer server, String name) implements AutoCloseable {
     private static final AtomicInteger COUNT = new AtomicInteger();
-    private static @Nullable PostgresServer shared;
+    private static final Map<Program, PostgresServer> SERVERS = new ConcurrentHashMap<>();
 
-    /** Returns the shared server, or skips the test if PostgreSQL is not installed. */
-    static synchronized PostgresServer server() {
-        Program.POSTGRES.assumeInstalled();
+    private static PostgresServer start(Program version) {
+        var initdb = version.path();
         try {
-            var server = shared == null ? PostgresServer.start() : shared;
-            shared = server;
-            return server;
+            return version == Program.POSTGRES
+                    ? PostgresServer.start()
+                    : PostgresServer.start(initdb.toRealPath().resolveSibling(""));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     static TestDatabase create() {
-        var database = new TestDatabase("test" + COUNT.incrementAndGet());
-        new TestDatabase("postgres").run("CREATE DATABASE " + database.name);
+        return create(Program.POSTGRES);
+    }
+
+    /** Creates a database, or skips the test if that version of PostgreSQL is not installed. */
+    static TestDatabase create(Program version) {
+        var server = SERVERS.computeIfAbsent(version, TestDatabase::start);
+        var database = new TestDatabase(server, "test" + COUNT.incrementAndGet());
+        new TestDatabase(server, "postgres").run("CREATE DATABASE " + database.name);
         return database;
     }
 
@@ -91,6 +97,6 @@ record TestDatabase(String name) implements AutoCloseable {
     @Override
     public void close() {
         awaitFreeSlot();
-        new TestDatabase("postgres").run("DROP DATABASE " + name + " WITH (FORCE)");
+        new TestDatabase(server, "postgres").run("DROP DATABASE " + name + " WITH (FORCE)");
     }
 }

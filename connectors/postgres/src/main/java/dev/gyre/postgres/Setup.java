@@ -1,0 +1,150 @@
+package dev.gyre.postgres;
+
+import dev.gyre.stream.connector.BackgroundThread;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The objects that a reader without a position creates in the database: a publication, a trigger and a slot. They are removed
+ * if the reader is closed before a snapshot can refer to them. Objects that it has found are never removed.
+ *
+ * <p>The reader's successor may have adopted them by then, as when a job has moved away from a slow node. So each reader holds
+ * a shared advisory lock on the name of the slot, and the removal needs that lock exclusively.
+ *
+ * <p>The reader's background thread creates the objects, and another thread removes them after that one has ended.
+ */
+final class Setup {
+    private static final Logger log = LoggerFactory.getLogger(Setup.class);
+
+    private static final String LOCK_KEY = "hashtextextended('gyre slot ' || ?, 0)";
+
+    /** The time that the server gets to notice the closed connections of the reader, and release their lock and slot. */
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    private final Capture<?> capture;
+
+    /** The connection of a creation in progress, which may wait for other transactions indefinitely. */
+    private volatile @Nullable Connection creating;
+
+    private volatile boolean hasBegun;
+    private boolean ownsPublication;
+    private boolean ownsSlot;
+    private @Nullable CapturedTable tableWithOwnTrigger;
+
+    /** Where the slot began. Only another reader can have advanced it from there. */
+    private long firstLsn = Long.MAX_VALUE;
+
+    Setup(Capture<?> capture) {
+        this.capture = capture;
+    }
+
+    /** Keeps other readers from removing the objects while {@code control} is open. */
+    void retain(Connection control) throws SQLException {
+        Sql.value(control, "SELECT pg_advisory_lock_shared(" + LOCK_KEY + ")", capture.slot());
+    }
+
+    /** Returns whether there may be something to remove. */
+    boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /** Creates the objects that are missing, and returns the position at which the load begins. */
+    Position create(Connection control, CapturedTable table) throws SQLException {
+        hasBegun = true;
+        creating = control;
+        try {
+            var publication = new Publication(control, capture);
+            if (!publication.exists()) {
+                publication.create(table);
+                ownsPublication = true;
+            }
+            var origin = publication.origin(table);
+            if (capture.hasTruncations() && TruncateTrigger.require(control, capture, table)) {
+                tableWithOwnTrigger = table;
+            }
+            var slot = new Slot(control, capture);
+            if (!slot.exists()) {
+                createSlot(slot);
+            }
+            long lsn = slot.range().confirmed();
+            firstLsn = Math.min(firstLsn, lsn);
+            return new Position(origin, lsn, 0, List.of(), 0);
+        } finally {
+            creating = null;
+        }
+    }
+
+    private void createSlot(Slot slot) throws SQLException {
+        try {
+            slot.create();
+            ownsSlot = true;
+        } catch (SQLException e) {
+            // The creation is not transactional, so it may succeed despite a timeout or a cancellation.
+            ownsSlot |= slot.control().isClosed() || Sql.QUERY_CANCELED.equals(e.getSQLState());
+            throw e;
+        }
+    }
+
+    /** Waits for the closed {@code fetcher} to end, and removes what it has created. A failure is only logged. */
+    void undo(BackgroundThread fetcher, BackgroundThread self) throws InterruptedException {
+        while (!fetcher.join(POLL)) {
+            cancelCreation();
+        }
+        if (!ownsPublication && !ownsSlot && tableWithOwnTrigger == null) {
+            return;
+        }
+        try (var control = capture.connect()) {
+            Sql.run(control, "SET lock_timeout = " + RELEASE_TIMEOUT.toMillis());
+            Sql.value(control, "SELECT pg_advisory_lock(" + LOCK_KEY + ")", capture.slot());
+            remove(control, self);
+        } catch (SQLException e) {
+            log.warn(
+                    "the source of {} could not remove what it has created: {}. {}{}",
+                    capture,
+                    e.getMessage(),
+                    capture.removal(),
+                    tableWithOwnTrigger == null ? "" : "; " + TruncateTrigger.removal(tableWithOwnTrigger));
+        }
+    }
+
+    private void cancelCreation() {
+        var control = creating;
+        try {
+            if (control != null) {
+                control.unwrap(PGConnection.class).cancelQuery();
+            }
+        } catch (SQLException e) {
+            log.debug("the connection to {} is already closed", capture, e);
+        }
+    }
+
+    private void remove(Connection control, BackgroundThread self) throws SQLException, InterruptedException {
+        var slot = new Slot(control, capture);
+        if (slot.isPast(firstLsn)) {
+            return;
+        }
+        if (ownsSlot) {
+            long began = System.nanoTime();
+            while (slot.isActive() && System.nanoTime() - began < RELEASE_TIMEOUT.toNanos()) {
+                self.pause(POLL);
+            }
+            slot.drop();
+        }
+        var publication = new Publication(control, capture);
+        if (ownsPublication) {
+            publication.drop();
+        }
+        // All sources of a table share its trigger, and each creates its publication before it looks for that.
+        if (tableWithOwnTrigger != null && !publication.sharesTable()) {
+            TruncateTrigger.drop(control, tableWithOwnTrigger);
+        }
+    }
+}
