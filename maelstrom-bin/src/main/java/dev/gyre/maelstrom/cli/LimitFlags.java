@@ -54,6 +54,7 @@ final class LimitFlags {
             throw new UsageError(
                     "--heal majority tests recovery, which --recovery-limit 0 turns off; remove one of them");
         }
-        return new RunPlan.Conditions(init, recovery, healsMajority && mayLeaveMinority, world.encodesMessages(), true);
+        return new RunPlan.Conditions(
+                init, recovery, healsMajority && mayLeaveMinority, world.encodesMessages(), true, false);
     }
 }

@@ -186,7 +186,7 @@ final class TestFlags {
 
     private TestSettings settingsOf(
             List<String> names, List<String> command, long runSeed, NodeConnectionMode placement) {
-        var conditions = limits.conditions(World.FIXED, true);
+        var conditions = limits.conditions(World.FIXED, true).standalone();
         if (conditions.healsOnlyMajority() && placement instanceof NodeConnectionMode.External) {
             throw new UsageError("--heal majority cannot be used with --connect: external nodes cannot be made faulty");
         }
@@ -208,7 +208,7 @@ final class TestFlags {
         var conditions = limits.conditions(world, runSeed % 2 != 0);
         var breaks = faults.forSimulation(runSeed, world, variation);
         if (variation == Variation.RELEASE_0_2) {
-            conditions = new RunPlan.Conditions(conditions.initLimit(), Duration.ZERO, false, false, false);
+            conditions = new RunPlan.Conditions(conditions.initLimit(), Duration.ZERO, false, false, false, false);
         }
         return settingsOf(
                 List.of(program), world, plan(nodes.names(world.nodeCount()), world, breaks, runSeed, conditions));

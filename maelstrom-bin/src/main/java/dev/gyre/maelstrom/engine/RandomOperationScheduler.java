@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Starts operations on idle workers. The pauses between them are random, from 0 to twice the mean. If all workers are busy, the next
- * operation waits for the first idle one, and the pauses continue from there.
+ * operation waits for the first idle one, and the pauses continue from there. It can be started again after it has stopped.
  */
 final class RandomOperationScheduler<I> implements OperationScheduler {
     private static final double NANOS_PER_SECOND = 1e9;
@@ -22,6 +22,7 @@ final class RandomOperationScheduler<I> implements OperationScheduler {
     private final Generator<I> generator;
     private final RandomGenerator random;
     private final long pauseMaxNanos;
+    private final boolean hasLoad;
     private final BitSet exhausted = new BitSet();
     private long dueNanos;
     private boolean waiting;
@@ -40,12 +41,13 @@ final class RandomOperationScheduler<I> implements OperationScheduler {
         this.generator = generator;
         this.random = random;
         this.pauseMaxNanos = load.ratePerSecond() == 0 ? 0 : (long) (2 * NANOS_PER_SECOND / load.ratePerSecond());
-        this.stopped = load.ratePerSecond() == 0;
+        this.hasLoad = load.ratePerSecond() > 0;
         this.timer = timeline.at(0, () -> {});
     }
 
     @Override
     public void start() {
+        stopped = !hasLoad;
         dueNanos = timeline.nowNanos();
         due();
     }

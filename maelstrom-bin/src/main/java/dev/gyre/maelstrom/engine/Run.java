@@ -17,14 +17,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a workload on a cluster. It has these phases: start the nodes; send the workload's greeting, if it has
- * one; run workers and faults until the time limit; wait for outstanding operations; heal all faults; if the
- * workload has final reads, wait for recovery and read; and check that every node serves. A protocol violation by a node aborts the run immediately.
+ * one; run workers and faults until the time limit; wait for outstanding operations; heal all faults; extend a
+ * standalone run in which a kind of operation has not succeeded yet; if the workload has final reads, wait for recovery
+ * and read; and check that every node serves. A protocol violation by a node aborts the run immediately.
  *
  * <p>A driver advances the timeline and delivers node events until the run is done. Not thread-safe.
  */
 public final class Run<I, O> {
     /** The wait between healing and probing, because the return of a node can itself be what gets a cluster stuck. */
     private static final long PROBE_DELAY_NANOS = 2_000_000_000L;
+
+    /** A standalone run lacks a majority for at most a third of its time at once, so that most of it tests the nodes. */
+    private static final int MAJORITY_LOSS_DIVISOR = 3;
+
+    /** The step by which a run is extended. The whole history is examined after each. */
+    private static final long EXTENSION_STEP_NANOS = 1_000_000_000L;
 
     private final RunPlan plan;
     private final ClusterHost host;
@@ -196,8 +203,11 @@ public final class Run<I, O> {
             operations.stop();
             workers.forEach(worker -> worker.setPatience(Long.MAX_VALUE));
             hadMajority = nemesis.leftMajority();
-            drain(this::repair);
+            drain(() -> repair(operations));
         });
+        if (plan.conditions().isStandalone()) {
+            nemesis.limitMajorityLoss(limit / MAJORITY_LOSS_DIVISOR);
+        }
         schedule.ifPresentOrElse(
                 given -> nemesis.follow(given.faults()),
                 () -> nemesis.start(plan.faults().faults(), plan.random()));
@@ -230,10 +240,50 @@ public final class Run<I, O> {
     }
 
     /** Heals all faults and restarts the nodes. Only then does it wait for a pending rescale, which may need them. */
-    private void repair() {
+    private void repair(OperationScheduler operations) {
         enter("healing", plan.faults().intervalNanos());
         nemesis.stop();
-        cluster.restartAll(() -> rescaler.stop(this::recover));
+        cluster.restartAll(() -> rescaler.stop(() -> {
+            boolean mayExtend =
+                    plan.conditions().isStandalone() && schedule.isEmpty() && hasFaults() && isRecoveryChecked();
+            if (mayExtend && hasUnservedFunction()) {
+                observer.note("a kind of operation has not succeeded yet, so the workers continue without faults");
+                extend(operations, timeline.nowNanos());
+            } else {
+                recover();
+            }
+        }));
+    }
+
+    /**
+     * Runs the workers on the healed cluster until each kind of operation has succeeded, or the recovery limit has passed.
+     * No schedule of faults can ensure that success: a few timeouts may occupy all workers for most of a short run.
+     */
+    private void extend(OperationScheduler operations, long healedAtNanos) {
+        enter("running", EXTENSION_STEP_NANOS);
+        whenFreed = operations::freed;
+        timeline.after(EXTENSION_STEP_NANOS, () -> {
+            operations.stop();
+            drain(() -> {
+                long healedForNanos = timeline.nowNanos() - healedAtNanos;
+                hadMajority |= healedForNanos >= Nemesis.QUIET_MIN_NANOS;
+                if (hasUnservedFunction()
+                        && healedForNanos < plan.conditions().recoveryLimit().toNanos()) {
+                    extend(operations, healedAtNanos);
+                } else {
+                    recover();
+                }
+            });
+        });
+        operations.start();
+    }
+
+    private boolean hasUnservedFunction() {
+        var served = new TreeMap<String, Boolean>();
+        for (var operation : recorder.history()) {
+            served.merge(workload.function(operation.input()), operation.isOk(), Boolean::logicalOr);
+        }
+        return served.containsValue(false);
     }
 
     private void recover() {

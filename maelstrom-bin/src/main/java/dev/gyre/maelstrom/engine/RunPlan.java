@@ -42,20 +42,29 @@ public record RunPlan(
      * @param healsOnlyMajority whether a minority of the nodes stays faulty at the end of the run
      * @param encodesMessages whether the messages of simulated nodes pass through the real codec
      * @param restartsClocks whether the monotonic clock of a simulated node gets a new origin whenever the node starts
+     * @param isStandalone whether the run is judged alone, and not as one seed of a sweep. Its faults must then leave each
+     *     kind of operation the time to succeed
      */
     public record Conditions(
             Duration initLimit,
             Duration recoveryLimit,
             boolean healsOnlyMajority,
             boolean encodesMessages,
-            boolean restartsClocks) {
+            boolean restartsClocks,
+            boolean isStandalone) {
         /** The default limits, with nodes that are all healed and that pass their messages as objects. */
         public static final Conditions DEFAULT = new Conditions(
                 Duration.ofNanos(NodeLifecycle.INIT_TIMEOUT_NANOS),
                 Duration.ofSeconds(RecoveryCheck.DEFAULT_LIMIT_SECONDS),
                 false,
                 false,
-                true);
+                true,
+                false);
+
+        /** Returns these conditions for a run that is judged alone. */
+        public Conditions standalone() {
+            return new Conditions(initLimit, recoveryLimit, healsOnlyMajority, encodesMessages, restartsClocks, true);
+        }
     }
 
     /**

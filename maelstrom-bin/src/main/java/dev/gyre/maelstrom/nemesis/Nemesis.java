@@ -22,12 +22,12 @@ import java.util.random.RandomGenerator;
  * immediately, and then alternates between healed and active at random intervals from 0 to twice the mean. The last
  * step is always to heal it.
  *
- * <p>Overlapping faults can leave no majority, so that a consensus-based service makes no progress. If that lasts for a
- * whole interval, the oldest faults are healed early, and no new fault starts for a quiet period.
+ * <p>Faults can leave no majority, so that a consensus-based service makes no progress. If that lasts for a whole
+ * interval, or for a shorter limit, the oldest faults are healed early, and no new fault starts for a quiet period.
  */
 public final class Nemesis {
     /** The minimum quiet period, in which freshly started nodes can elect a leader and serve requests. */
-    private static final long QUIET_MIN_NANOS = 3_000_000_000L;
+    public static final long QUIET_MIN_NANOS = 3_000_000_000L;
 
     private final Timeline timeline;
     private final FaultTarget target;
@@ -40,6 +40,7 @@ public final class Nemesis {
     /** The nodes that each active kind of fault stops. */
     private final SortedMap<String, List<String>> inForce = new TreeMap<>();
 
+    private long majorityLossMaxNanos;
     private long beganNanos;
     private boolean isStopped;
     private boolean hasMajority = true;
@@ -76,12 +77,19 @@ public final class Nemesis {
         this.target = target;
         this.intervalNanos = intervalNanos;
         this.observer = observer;
+        majorityLossMaxNanos = intervalNanos;
         quietPeriodTimer = timeline.at(0, () -> {});
+    }
+
+    /** Limits the time for which faults may leave no majority. Call before {@link #start}. */
+    public void limitMajorityLoss(long nanos) {
+        majorityLossMaxNanos = Math.min(intervalNanos, nanos);
     }
 
     /** Starts the schedules of some kinds of faults. */
     public void start(Collection<Fault> faults, RandomStreams random) {
         beganNanos = timeline.nowNanos();
+        majorityFromNanos = beganNanos;
         for (var fault : faults) {
             var cycle = new Cycle(fault, random.fork("fault " + fault.name()));
             cycles.add(cycle);
@@ -97,6 +105,7 @@ public final class Nemesis {
      */
     public void follow(List<ScheduledFault> given) {
         beganNanos = timeline.nowNanos();
+        majorityFromNanos = beganNanos;
         var kinds = new TreeMap<String, Injector>();
         var repaired = new TreeMap<String, Long>();
         for (var strike : given) {
@@ -175,7 +184,7 @@ public final class Nemesis {
             quietPeriodTimer.cancel();
         } else {
             longestMajorityNanos = Math.max(longestMajorityNanos, now - majorityFromNanos);
-            quietPeriodTimer = timeline.after(intervalNanos, this::startQuietPeriod);
+            quietPeriodTimer = timeline.after(majorityLossMaxNanos, this::startQuietPeriod);
         }
     }
 

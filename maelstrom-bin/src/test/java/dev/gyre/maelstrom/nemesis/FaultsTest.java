@@ -202,6 +202,17 @@ class FaultsTest implements FaultTarget, SimulatedNetwork.Observer {
     }
 
     @Test
+    void slowStartOfTheNodesIsNotTimeWithAMajority() {
+        long interval = 10_000_000_000L;
+        var nemesis = new Nemesis(timeline, this, interval, step -> {});
+        timeline.advanceTo(interval);
+
+        nemesis.start(List.of(fault("power")), new RandomStreams(1));
+
+        assertThat(nemesis.leftMajority()).isFalse();
+    }
+
+    @Test
     void oneWayCutLeavesTheOtherWay() {
         network.cut("one-way", "n0", "n1");
         talk();

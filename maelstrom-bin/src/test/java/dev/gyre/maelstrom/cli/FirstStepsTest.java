@@ -1,0 +1,169 @@
+package dev.gyre.maelstrom.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.checker.Validity;
+import dev.gyre.maelstrom.engine.RunObserver;
+import dev.gyre.maelstrom.result.Results;
+import dev.gyre.maelstrom.simulate.Program;
+import dev.gyre.maelstrom.simulate.Programs;
+import dev.gyre.maelstrom.simulate.Simulator;
+import dev.gyre.maelstrom.simulate.UserService;
+import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.replicated.Command;
+import dev.gyre.raft.replicated.ReplicatedNode;
+import dev.gyre.raft.replicated.StateMachine;
+import dev.gyre.templates.linkv.KvNode;
+import dev.gyre.templates.linkv.KvNode.Msg;
+import dev.gyre.testsupport.Checkout;
+import dev.gyre.testsupport.Seeds;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** Tests the commands that a new user copies. The plans of {@code maelstrom test} run here in virtual time. */
+class FirstStepsTest {
+    /** With these seeds, the first partition of three nodes leaves no majority, and is drawn to outlast the run. */
+    private static final long[] WITHOUT_MAJORITY = {12, 14};
+
+    static Collection<String> workloads() {
+        return Workloads.names();
+    }
+
+    @ParameterizedTest
+    @MethodSource("workloads")
+    void newProjectPassesItsTestCommand(String workload) throws ClassNotFoundException {
+        assertPasses(testCommand(workload), templateNode(workload));
+    }
+
+    @Test
+    void readmeHasTheCommandOfANewProject() {
+        assertThat(Checkout.root().resolve("README.org")).content().contains(testCommand("lin-kv"));
+    }
+
+    @Test
+    void commandsOfTheGuidesPass() throws IOException, ClassNotFoundException {
+        assertPasses(commandWithFaults("tutorial-node.md"), templateNode("g-set"));
+        assertPasses(
+                commandWithFaults("test-with-maelstrom.md"),
+                Programs.named("broadcast", List.of()).orElseThrow());
+    }
+
+    @Test
+    void runThatEndsBeforeAnElectionIsExtended() throws ClassNotFoundException {
+        assertPasses(testCommand("lin-kv").replace("--time-limit 10", "--time-limit 0.1"), templateNode("lin-kv"));
+    }
+
+    @Test
+    void compareAndSetWithoutItsComparisonIsFound() {
+        var broken = new Program<>(Msg.class, BrokenNode.factory(false));
+        Seeds.of(1, 1000)
+                .pinned(WITHOUT_MAJORITY)
+                .forEach(seed -> assertThat(run(testCommand("lin-kv"), broken, seed)
+                                .sentences()
+                                .getFirst())
+                        .contains("Not linearizable"));
+    }
+
+    @Test
+    void operationThatNeverSucceedsIsInvalid() {
+        var results =
+                run(testCommand("lin-kv"), new Program<>(Msg.class, BrokenNode.factory(true)), WITHOUT_MAJORITY[0]);
+
+        assertThat(results.validity()).isEqualTo(Validity.INVALID);
+        assertThat(results.sentences()).contains("No cas operation succeeded.");
+    }
+
+    /** The folder has a node named {@code echo}, which {@code make} and {@code xargs} would run instead of the system's. */
+    @ParameterizedTest
+    @ValueSource(strings = {"README.org", "HACKING.md", "docs", ".ci", "maelstrom-bin/src/main"})
+    void folderOfTheNodesNeverPrecedesTheSystemPath(String place) throws IOException {
+        try (var files = Files.walk(Checkout.root().resolve(place))) {
+            for (var file : files.filter(Files::isRegularFile).toList()) {
+                assertThat(Files.readAllLines(file, StandardCharsets.ISO_8859_1))
+                        .as(file.toString())
+                        .filteredOn(line -> line.contains("PATH"))
+                        .noneMatch(line -> line.matches("(?s).*maelstrom-bin[/\"]*:\\S*PATH.*"));
+            }
+        }
+    }
+
+    private static void assertPasses(String command, Program<?, ?> node) {
+        Seeds.of(1, 1000).pinned(WITHOUT_MAJORITY).forEach(seed -> {
+            var results = run(command, node, seed);
+            assertThat(results.validity()).as("%s", results.sentences()).isEqualTo(Validity.VALID);
+        });
+    }
+
+    private static Results run(String command, Program<?, ?> node, long seed) {
+        var arguments = command.replaceFirst(".*maelstrom test ", "").replaceFirst("--bin \\S+", "--bin /bin/sh");
+        var settings = CommandLine.populateCommand(new TestFlags(), arguments.split(" +", -1))
+                .settings(new UserNodeClassFlags(), List.of(), seed, new NodeConnectionMode.OnStreams());
+        var workload = Workloads.create(settings.workload(), settings.options()).orElseThrow();
+        var run = Simulator.run(settings.plan(), workload, node, new RunObserver() {});
+        assertThat(run.schedule().faults()).isNotEmpty();
+        return Results.of(run.result(), settings.availability());
+    }
+
+    private static String testCommand(String workload) {
+        return new NewProject("my-node", workload, NodeTemplate.of(workload).orElseThrow()).testCommand();
+    }
+
+    private static String commandWithFaults(String guide) throws IOException {
+        return Files.readString(Checkout.root().resolve("docs/guide").resolve(guide))
+                .replace("\\\n", "")
+                .lines()
+                .filter(line -> line.contains("maelstrom test ") && line.contains("--nemesis"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private static Program<?, ?> templateNode(String workload) throws ClassNotFoundException {
+        var template = NodeTemplate.of(workload).orElseThrow();
+        return UserService.load(
+                template.packageName() + "." + template.className(), FirstStepsTest.class.getClassLoader(), List.of());
+    }
+
+    /** A store whose compare-and-set either always fails, or does not compare. */
+    record BrokenStore(KvNode.Store store, boolean refuses) implements StateMachine<Msg> {
+        @Override
+        public boolean isRead(Msg request) {
+            return store.isRead(request);
+        }
+
+        @Override
+        public Msg serve(Msg request) {
+            if (!(request instanceof Msg.Cas cas)) {
+                return store.serve(request);
+            }
+            if (refuses) {
+                throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "not now");
+            }
+            store.values().put(cas.key(), cas.to());
+            return new Msg.CasOk();
+        }
+    }
+
+    private static final class BrokenNode extends ReplicatedNode<Msg, BrokenStore> {
+        BrokenNode(NodeContext<Msg, RaftEvent<Command<Msg>>> node, boolean refuses) {
+            super(node, Msg.class, BrokenStore.class, new BrokenStore(new KvNode.Store(new TreeMap<>()), refuses));
+        }
+
+        static ServiceFactory<Msg, RaftEvent<Command<Msg>>> factory(boolean refuses) {
+            return node -> new BrokenNode(node, refuses);
+        }
+    }
+}
