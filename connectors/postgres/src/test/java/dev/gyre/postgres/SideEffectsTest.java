@@ -156,12 +156,18 @@ class SideEffectsTest {
     }
 
     @Test
-    void slotThatASuccessorHasAdoptedIsKept() {
-        try (var first = new Reading<>(source)) {
+    void slotThatASuccessorHasAdoptedIsKept() throws SQLException {
+        try (var first = new Reading<>(source);
+                var application = DriverManager.getConnection(database.url())) {
             first.next(1);
+            // This delays the successor's load. Once it streams, the server itself protects the slot.
+            Sql.run(application, "BEGIN; SELECT pg_current_xact_id()");
             try (var successor = new Reading<>(source)) {
-                successor.next(1);
+                successor.until(() -> successor.partition().partitionWarnings().stream()
+                        .anyMatch(warning -> warning.startsWith("the load")));
                 first.partition().close();
+                Sql.run(application, "COMMIT");
+                assertThat(successor.next(1)).containsExactly(FIRST);
                 run(UPDATE);
                 assertThat(successor.next(1)).containsExactly(UPDATED);
             }
