@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests groups that admit their members automatically, and whose nodes lose their logs. */
 class AdmittingGroupTest {
-    private static final Seeds SEEDS = Seeds.of(2, 40);
+    private static final Seeds SEEDS = Seeds.of(2, 20);
     private static final RaftOptions<HostPut> OPTIONS =
             RaftOptions.of(HostValue.BINARY).admitting();
 

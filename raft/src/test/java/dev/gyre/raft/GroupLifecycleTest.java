@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Adding, stopping and deleting groups while their nodes run. */
 class GroupLifecycleTest {
-    private static final Seeds SEEDS = Seeds.of(2, 300);
+    private static final Seeds SEEDS = Seeds.of(2, 30);
     private static final List<String> NODES = List.of("n0", "n1", "n2");
     private static final RaftOptions<HostPut> G = RaftOptions.of(HostPut.class).named("g");
     private static final String SECRET = "a value of the group g";

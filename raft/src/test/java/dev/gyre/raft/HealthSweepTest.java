@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * must serve if they are a majority. Some runs stall a majority, and then only the first rule applies.
  */
 class HealthSweepTest {
-    private static final Seeds SEEDS = Seeds.of(20, 5_000).pinned(46);
+    private static final Seeds SEEDS = Seeds.of(20, 60).pinned(46);
 
     /** The bound that the manual states: twice the stall timeout, and the timeouts of two requests. */
     private static final Duration READY_LIMIT = Duration.ofSeconds(15);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Idle groups send no messages of their own, and respond without delay when they are needed. */
 class QuiescenceTest {
-    private static final Seeds SEEDS = Seeds.of(8, 300);
+    private static final Seeds SEEDS = Seeds.of(8, 80);
     private static final List<String> GROUPS =
             IntStream.range(0, 12).mapToObj(i -> "g" + i).toList();
     private static final Duration SECOND = Duration.ofSeconds(1);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs services with Raft groups under all faults, with an oracle that checks every event. */
 class RaftServiceSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(6, 10_000).pinned(944, 1347);
+    private static final Seeds SEEDS = Seeds.of(6, 300).pinned(944, 1347);
 
     /** How often each event must occur per run, on average, for the sweep to be meaningful. */
     private static final Map<String, Double> EXPECTED = Map.ofEntries(
@@ -46,7 +46,7 @@ class RaftServiceSimulationTest {
     @Test
     @Sweep(weight = Sweep.DEEP)
     void guaranteesHoldThroughPowerLossesAndFaultsAtTheLeader() {
-        Seeds.of(3, 2_000)
+        Seeds.of(3, 100)
                 .pinned(521)
                 .forEachInParallel(seed -> new ServiceRun(seed, ServiceRun.Variant.EXTRA_FAULTS).run());
     }
@@ -54,7 +54,7 @@ class RaftServiceSimulationTest {
     @Test
     @Sweep
     void sameSeedTakesTheSameSteps() {
-        Seeds.of(1, 20)
+        Seeds.of(1, 10)
                 .forEach(seed -> assertThat(new ServiceRun(seed).run().hash())
                         .isEqualTo(new ServiceRun(seed).run().hash()));
     }

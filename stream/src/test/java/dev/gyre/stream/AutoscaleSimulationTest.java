@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs a job that scales itself in the simulator. */
 class AutoscaleSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(1, 50);
+    private static final Seeds SEEDS = Seeds.of(1, 10);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
     private static final AutoscalerSettings SETTINGS = AutoscalerSettings.between(1, 6)

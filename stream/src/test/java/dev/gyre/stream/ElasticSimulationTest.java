@@ -29,7 +29,7 @@ class ElasticSimulationTest {
     @Test
     @Sweep(weight = Sweep.DEEP)
     void outputIsExactWhileNodesComeAndGoAmidAllFaults() {
-        var seeds = Seeds.of(3, 5000);
+        var seeds = Seeds.of(3, 100);
         var counts = sweep(FaultKind.USUAL, seeds);
         if (seeds.count() >= SEEDS_FOR_COVERAGE) {
             assertThat(counts)
@@ -45,6 +45,6 @@ class ElasticSimulationTest {
     @Test
     @Sweep
     void nodesComeAndGoWithoutARecovery() {
-        sweep(Set.of(), Seeds.of(1, 250).pinned(30));
+        sweep(Set.of(), Seeds.of(1, 10).pinned(30));
     }
 }

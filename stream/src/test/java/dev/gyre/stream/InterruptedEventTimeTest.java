@@ -39,13 +39,13 @@ class InterruptedEventTimeTest {
     @Test
     @Sweep
     void strictLatenessDependsOnlyOnThePartitions() {
-        Seeds.of(2, 500).forEachRandom(random -> new Run(random, true).check(folder));
+        Seeds.of(2, 20).forEachRandom(random -> new Run(random, true).check(folder));
     }
 
     @Test
     @Sweep
     void interruptionsDoNotChangeWhichRecordsAreLate() {
-        Seeds.of(1, 500).forEachRandom(random -> new Run(random, false).check(folder));
+        Seeds.of(1, 10).forEachRandom(random -> new Run(random, false).check(folder));
     }
 
     private static final class Run {

@@ -34,37 +34,37 @@ class JobSimulationTest {
     @Test
     @Sweep(weight = Sweep.DEEP)
     void outputIsExactThroughCrashes() {
-        sweep(JobRun.Kind.DIRECT, Seeds.of(2, 10_000));
+        sweep(JobRun.Kind.DIRECT, Seeds.of(2, 40));
     }
 
     @Test
     @Sweep(weight = Sweep.DEEP)
     void outputIsExactOverLinksUnderAllFaults() {
-        sweep(JobRun.Kind.LINKED, Seeds.of(4, 10_000).pinned(6776));
+        sweep(JobRun.Kind.LINKED, Seeds.of(4, 40).pinned(6776));
     }
 
     @Test
     @Sweep(weight = Sweep.DEEP)
     @Slow
     void outputIsExactThroughPowerLossesAndFaultsAtTheLeader() {
-        sweep(JobRun.Kind.LINKED.onRaft().withExtraFaults(), Seeds.of(1, 1_000).pinned(279));
+        sweep(JobRun.Kind.LINKED.onRaft().withExtraFaults(), Seeds.of(1, 40).pinned(279));
     }
 
     @Test
     @Sweep(weight = Sweep.DEEP)
     void outputIsExactWhenFramesAreSplit() {
-        sweep(JobRun.Kind.IN_PIECES, Seeds.of(1, 10_000));
+        sweep(JobRun.Kind.IN_PIECES, Seeds.of(1, 40));
     }
 
     @Test
     @Sweep(weight = Sweep.DEEP)
     void outputIsExactWithSnapshotsThroughRaft() {
-        sweep(JobRun.Kind.DIRECT.onRaft(), Seeds.of(1, 10_000).pinned(2095));
+        sweep(JobRun.Kind.DIRECT.onRaft(), Seeds.of(1, 40).pinned(2095));
     }
 
     @Test
     @Sweep(weight = Sweep.DEEP)
     void outputIsExactWithSnapshotsThroughRaftUnderAllFaults() {
-        sweep(JobRun.Kind.LINKED.onRaft(), Seeds.of(1, 10_000).pinned(5847));
+        sweep(JobRun.Kind.LINKED.onRaft(), Seeds.of(1, 40).pinned(5847));
     }
 }

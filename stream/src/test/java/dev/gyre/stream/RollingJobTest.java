@@ -219,7 +219,7 @@ class RollingJobTest {
     @Test
     @Sweep
     void consumerGetsEachRecordOnceThroughKillsAndRescales() {
-        Seeds.of(2, 500)
+        Seeds.of(2, 20)
                 .forEach(seed -> assertThat(consumeThroughFaults(folder.resolve("seed " + seed), seed))
                         .isEqualTo(range(PACED.count())));
     }

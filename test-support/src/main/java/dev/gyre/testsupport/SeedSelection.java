@@ -24,6 +24,10 @@ public record SeedSelection(long first, int count, boolean isDrawn) {
         return Optional.ofNullable(drawn).or(() -> parse(System.getProperty(PROPERTY)));
     }
 
+    static boolean isSingleSelected() {
+        return current().filter(SeedSelection::isSingle).isPresent();
+    }
+
     static Optional<SeedSelection> parse(@Nullable String text) {
         if (text == null) {
             return Optional.empty();

@@ -58,6 +58,11 @@ public final class Seeds {
         return SeedSelection.current().map(SeedSelection::first).orElse(1L);
     }
 
+    /** Returns whether a test should check what its seeds have covered, which one selected seed cannot promise. */
+    public static boolean checksCoverage() {
+        return !SeedSelection.isSingleSelected();
+    }
+
     static Seeds select(int count, @Nullable String selection) {
         var parsed = SeedSelection.parse(selection);
         return new Seeds(count, List.of(), true, () -> parsed);

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * Marks a test that uses {@link Seeds}, so that {@code .ci/search} finds it. A search runs the whole test once for each
  * seed that it draws. The test must therefore pass with any single seed, and check a coverage floor only if {@link
- * Seeds#count} is large enough.
+ * Seeds#checksCoverage} is true or {@link Seeds#count} is large enough.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -26,7 +26,7 @@ final class SweepExtension implements InvocationInterceptor {
     }
 
     private static void run(Invocation<@Nullable Void> test) throws Throwable {
-        if (SeedSelection.current().filter(SeedSelection::isSingle).isEmpty()) {
+        if (!SeedSelection.isSingleSelected()) {
             test.proceed();
             return;
         }

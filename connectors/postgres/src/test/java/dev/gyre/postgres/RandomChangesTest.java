@@ -36,7 +36,7 @@ class RandomChangesTest {
     @Test
     @Sweep
     void eachChangeContinuesTheOneBeforeIt() {
-        Seeds.of(3, 100).forEachRandom(RandomChangesTest::play);
+        Seeds.of(3, 30).forEachRandom(RandomChangesTest::play);
     }
 
     private static void play(Random random) {

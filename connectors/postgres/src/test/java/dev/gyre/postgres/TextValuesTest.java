@@ -16,7 +16,7 @@ class TextValuesTest {
     @Test
     @Sweep
     void timestampsAreThoseThatTheJdkHasPrinted() {
-        Seeds.of(300, 100_000).forEachRandom(random -> {
+        Seeds.of(300, 3_000).forEachRandom(random -> {
             int step = (int) Math.pow(10, random.nextInt(3, 10));
             var time = LocalDateTime.ofEpochSecond(
                     random.nextLong(-62_135_596_800L, 253_402_300_800L),

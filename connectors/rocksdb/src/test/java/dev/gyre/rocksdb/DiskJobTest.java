@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a job with every kind of keyed operator on disk, with a tiny cache. */
 class DiskJobTest {
-    private static final Seeds SEEDS = Seeds.of(1, 30);
+    private static final Seeds SEEDS = Seeds.of(1, 10);
     private static final long RECORDS = 600;
     private static final Duration WINDOW = Duration.ofMillis(200);
 

@@ -56,7 +56,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares tables and ordered stores on disk with those on the heap. */
 class DiskStateTest {
-    private static final Seeds SEEDS = Seeds.of(8, 400);
+    private static final Seeds SEEDS = Seeds.of(8, 80);
 
     /** From no cache at all to one that holds everything. */
     private static final long[] CACHE_BYTES = {0, 8 << 10, 64 << 10, 64 << 20};

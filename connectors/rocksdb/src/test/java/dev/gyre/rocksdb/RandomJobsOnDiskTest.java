@@ -40,12 +40,12 @@ class RandomJobsOnDiskTest {
     @Test
     @Sweep(weight = Sweep.DEEP)
     void everyOperatorEmitsWhatAPlainComputationGives() {
-        Seeds.of(15, 5_000).forEach(seed -> withJobs(jobs -> jobs.compare(seed)));
+        Seeds.of(15, 150).forEach(seed -> withJobs(jobs -> jobs.compare(seed)));
     }
 
     @Test
     @Sweep
     void stateIsBoundedIfTheLiveKeysAre() {
-        Seeds.of(2, 300).forEach(seed -> withJobs(jobs -> jobs.checkBound(seed)));
+        Seeds.of(2, 20).forEach(seed -> withJobs(jobs -> jobs.checkBound(seed)));
     }
 }

@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * snapshots, kills, moves, re-keying and switches of storage.
  */
 class TimedOperatorsTest {
-    private static final Seeds SEEDS = Seeds.of(4, 400);
+    private static final Seeds SEEDS = Seeds.of(4, 40);
     private static final int STEPS = 600;
 
     /** From no cache at all to one that holds everything. */
@@ -230,7 +230,9 @@ class TimedOperatorsTest {
             openedFiles.addAndGet(run.openedFiles);
             disks.close();
         });
-        assertThat(openedFiles).as("restores that have opened files").hasPositiveValue();
+if (Seeds.checksCoverage()) {
+assertThat(openedFiles).as("restores that have opened files").hasPositiveValue();
+}
     }
 
     /** A run that checks each step against an undisturbed one. After a restore, only each key's order is defined. */

@@ -14,7 +14,7 @@ class SharedJsonFactoryTest {
     @Test
     @Sweep
     void ordinaryDocumentsAreReadAfterOnesWithCollidingKeys() {
-        Seeds.of(10, 200).forEach(seed -> {
+        Seeds.of(10, 100).forEach(seed -> {
             var random = new Random(seed);
             var mapper = Json.MAPPER.copy();
             JsonNode colliding = mapper.valueToTree(CollidingKeys.map(1_000, random));

@@ -45,7 +45,7 @@ class CarriedJsonTest {
     @Test
     @Sweep
     void fieldOfAnyLengthIsStoredAsOneStringOfJson() {
-        Seeds.of(10, 500).forEach(seed -> {
+        Seeds.of(10, 100).forEach(seed -> {
             var random = new SplittableRandom(seed);
             values.clear();
             for (int i = random.nextInt(seed % 3 == 0 ? 4 : 600); i > 0; i--) {

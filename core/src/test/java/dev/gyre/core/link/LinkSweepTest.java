@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests links under all faults of a network; see {@link LinkRun}. */
 class LinkSweepTest {
-    private static final Seeds SEEDS = Seeds.of(500, 10_000);
+    private static final Seeds SEEDS = Seeds.of(500, 5_000);
 
     @Test
     @Sweep

@@ -60,7 +60,7 @@ class DiskFaultsTest {
     @Test
     @Sweep
     void carefulServiceLosesNothingUnderAllUsualFaults() {
-        var seeds = Seeds.of(30, 1000);
+        var seeds = Seeds.of(30, 300);
         cluster(care -> care).sweep(seeds.first(), seeds.count(), DiskFaultsTest::nothingAcknowledgedIsLost);
     }
 

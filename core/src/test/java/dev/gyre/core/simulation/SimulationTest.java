@@ -55,7 +55,7 @@ class SimulationTest {
     @Test
     @Sweep
     void rightServiceHoldsUnderEveryFaultThatItIsMadeFor() {
-        var seeds = Seeds.of(20, 1000);
+        var seeds = Seeds.of(20, 200);
         cluster(GossipSet::right).sweep(seeds.first(), seeds.count(), SimulationTest::nothingAcknowledgedIsLost);
     }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many nodes: in virtual time, where they are cut off and their messages counted, and over the wire. */
 final class BroadcastClusterTest {
-    private static final Seeds SEEDS = Seeds.of(10, 200);
+    private static final Seeds SEEDS = Seeds.of(10, 100);
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 

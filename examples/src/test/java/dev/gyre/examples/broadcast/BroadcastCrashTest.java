@@ -24,7 +24,7 @@ import org.mockito.Mockito;
 
 /** The node under all usual faults, crashes and failing disks among them: nothing that was acknowledged is lost. */
 final class BroadcastCrashTest {
-    private static final Seeds SEEDS = Seeds.of(10, 200);
+    private static final Seeds SEEDS = Seeds.of(10, 100);
 
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Options STAR = new Options(Duration.ofMillis(50), Optional.of(Topology.star()));

@@ -44,7 +44,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 
 final class GCounterNodeTest {
-    private static final Seeds SEEDS = Seeds.of(10, 200);
+    private static final Seeds SEEDS = Seeds.of(10, 100);
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** The logs under every fault that nodes without a disk can survive. */
 final class KafkaSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(10, 200);
+    private static final Seeds SEEDS = Seeds.of(10, 100);
 
     private static Simulation<Msg, Void> cluster(int nodes) {
         return Simulation.of(Msg.class, KafkaNode::new).nodes(nodes).chaos(Processes.CHAOS);

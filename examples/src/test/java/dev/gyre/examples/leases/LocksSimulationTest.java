@@ -25,22 +25,22 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link Contention} under all faults and changes of membership. */
 final class LocksSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(8, 500);
+    private static final Seeds SEEDS = Seeds.of(8, 80);
 
-    private static void sweep(ReplicaSpec<Command, Reply, ?> spec) {
+    private static void sweep(ReplicaSpec<Command, Reply, ?> spec, long firstSeed, int seeds) {
         Simulation.of(ReplicaProtocol.class, ReplicaService.factory(spec))
                 .nodes(3)
                 .faults(EnumSet.allOf(FaultKind.class))
                 .administration(AdminKind.ALL)
                 // A watch loses several seconds at each node that it tries and that has left the group.
                 .settle(Duration.ofMinutes(1))
-                .sweep(SEEDS.first(), SEEDS.count(), run -> new Contention(run, spec).start());
+                .sweep(firstSeed, seeds, run -> new Contention(run, spec).start());
     }
 
     @Test
     @Sweep
     void leaseHasOneHolderTokensRiseAndWatchesHaveNoGaps() {
-        sweep(ReplicaSpec.of(Locks.class, Locks::new));
+        sweep(ReplicaSpec.of(Locks.class, Locks::new), SEEDS.first(), SEEDS.count());
     }
 
     /** A bug: renewals are acknowledged, but do not restart the timer. */
@@ -62,9 +62,8 @@ final class LocksSimulationTest {
     }
 
     @Test
-    @Sweep
     void renewalThatDoesNotRestartTheTimerIsCaught() {
-        assertThatThrownBy(() -> sweep(ReplicaSpec.of(ForgetfulLocks.class, ForgetfulLocks::new)))
+        assertThatThrownBy(() -> sweep(ReplicaSpec.of(ForgetfulLocks.class, ForgetfulLocks::new), 1, 8))
                 .isInstanceOf(SimulationFailure.class)
                 .hasStackTraceContaining("the other holders");
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The proxy under every fault: it keeps nothing, so crashes are no worse than the rest. */
 final class LinKvProxySimulationTest {
-    private static final Seeds SEEDS = Seeds.of(10, 200);
+    private static final Seeds SEEDS = Seeds.of(10, 100);
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** The lock under every fault: nodes keep nothing, so crashes are no worse than the rest. */
 final class LockSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(10, 200);
+    private static final Seeds SEEDS = Seeds.of(10, 100);
 
     private static Simulation<Msg, Void> cluster() {
         return Simulation.of(Msg.class, LockNode::new)

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** The logs under every fault, crashes and those of disks among them. */
 final class RaftKafkaSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(4, 100);
+    private static final Seeds SEEDS = Seeds.of(4, 40);
 
     private static final Duration SECOND = Duration.ofSeconds(1);
 

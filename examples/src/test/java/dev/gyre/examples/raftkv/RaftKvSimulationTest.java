@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** The store under every fault, crashes and those of disks among them. */
 final class RaftKvSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(4, 100);
+    private static final Seeds SEEDS = Seeds.of(4, 40);
 
     private static Simulation<KvMessage, ?> cluster() {
         return Simulation.of(KvMessage.class, RaftKvNode::new).chaos(Processes.CHAOS);

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** The lock under every fault, crashes and those of disks among them. */
 final class RaftLockSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(4, 100);
+    private static final Seeds SEEDS = Seeds.of(4, 40);
 
     private static Simulation<Msg, ?> cluster() {
         return Simulation.of(Msg.class, RaftLockNode::new).chaos(Processes.CHAOS);

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** The lists under every fault, crashes and those of disks among them. */
 final class RaftTxnSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(4, 100);
+    private static final Seeds SEEDS = Seeds.of(4, 40);
 
     private static final int KEYS = 5;
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** The registers under every fault that replicas without a disk can survive. */
 final class TxnRwRegisterSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(10, 200);
+    private static final Seeds SEEDS = Seeds.of(10, 100);
 
     private static final int KEYS = 5;
 

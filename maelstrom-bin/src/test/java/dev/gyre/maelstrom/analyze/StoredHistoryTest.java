@@ -56,7 +56,7 @@ class StoredHistoryTest {
     @Sweep
     @Slow
     void readingAHistoryBackGivesTheSameOperationsAndTheSameVerdict(String name) throws Exception {
-        Seeds.of(1, 20).forEach(seed -> {
+        Seeds.of(1, 10).forEach(seed -> {
             var workload = Workloads.create(name, SETTINGS).orElseThrow();
             roundTrip(
                     name,

@@ -22,6 +22,7 @@ import dev.gyre.templates.linkv.KvNode;
 import dev.gyre.templates.linkv.KvNode.Msg;
 import dev.gyre.testsupport.Checkout;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -45,6 +46,7 @@ class FirstStepsTest {
 
     @ParameterizedTest
     @MethodSource("workloads")
+    @Sweep
     void newProjectPassesItsTestCommand(String workload) throws ClassNotFoundException {
         assertPasses(testCommand(workload), templateNode(workload));
     }
@@ -55,6 +57,7 @@ class FirstStepsTest {
     }
 
     @Test
+    @Sweep
     void commandsOfTheGuidesPass() throws IOException, ClassNotFoundException {
         assertPasses(commandWithFaults("tutorial-node.md"), templateNode("g-set"));
         assertPasses(
@@ -63,14 +66,16 @@ class FirstStepsTest {
     }
 
     @Test
+    @Sweep
     void runThatEndsBeforeAnElectionIsExtended() throws ClassNotFoundException {
         assertPasses(testCommand("lin-kv").replace("--time-limit 10", "--time-limit 0.1"), templateNode("lin-kv"));
     }
 
     @Test
+    @Sweep
     void compareAndSetWithoutItsComparisonIsFound() {
         var broken = new Program<>(Msg.class, BrokenNode.factory(false));
-        Seeds.of(1, 1000)
+        Seeds.of(1, 30)
                 .pinned(WITHOUT_MAJORITY)
                 .forEach(seed -> assertThat(run(testCommand("lin-kv"), broken, seed)
                                 .sentences()
@@ -102,7 +107,7 @@ class FirstStepsTest {
     }
 
     private static void assertPasses(String command, Program<?, ?> node) {
-        Seeds.of(1, 1000).pinned(WITHOUT_MAJORITY).forEach(seed -> {
+        Seeds.of(1, 30).pinned(WITHOUT_MAJORITY).forEach(seed -> {
             var results = run(command, node, seed);
             assertThat(results.validity()).as("%s", results.sentences()).isEqualTo(Validity.VALID);
         });

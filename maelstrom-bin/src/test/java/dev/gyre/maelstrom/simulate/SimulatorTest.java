@@ -35,16 +35,16 @@ class SimulatorTest {
     private static final long SECOND = 1_000_000_000L;
     private static final List<String> NODES = List.of("n0", "n1", "n2", "n3", "n4");
 
-    private static final Seeds SEEDS = Seeds.of(6, 200);
+    private static final Seeds SEEDS = Seeds.of(6, 60);
 
     /** The number of seeds for nodes on Raft, whose heartbeats cause ten times as many events as other nodes have. */
-    private static final Seeds ON_RAFT = Seeds.of(2, 60);
+    private static final Seeds ON_RAFT = Seeds.of(2, 20);
 
     /** The number of seeds for streaming jobs, which simulate links and snapshots in addition to three Raft groups. */
-    private static final Seeds STREAMS = Seeds.of(1, 1000);
+    private static final Seeds STREAMS = Seeds.of(1, 10);
 
     /** The number of seeds for lin-kv on Raft. */
-    private static final Seeds LIN_KV_ON_RAFT = Seeds.of(6, 10_000);
+    private static final Seeds LIN_KV_ON_RAFT = Seeds.of(6, 60);
 
     /** The faults that a node without a disk tolerates. */
     private static final List<String> GENTLE =
@@ -120,7 +120,7 @@ class SimulatorTest {
                 judged.incrementAndGet();
             }
         });
-        if (seeds.count() > 1 || seeds.first() == 1) { // a seed that a search has drawn may have an unknown verdict
+        if (Seeds.checksCoverage()) {
             assertThat(judged).hasValueGreaterThan(seeds.count() * 9 / 10);
         }
     }

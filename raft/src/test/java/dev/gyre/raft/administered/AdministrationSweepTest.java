@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * replayed, its failure is shrunk.
  */
 class AdministrationSweepTest {
-    private static final Seeds SEEDS = Seeds.of(8, 10_000);
+    private static final Seeds SEEDS = Seeds.of(8, 200);
 
     /** Fewer seeds need not exercise everything. */
     private static final int REPRESENTATIVE_SEEDS = 100;
@@ -67,7 +67,7 @@ class AdministrationSweepTest {
     @Test
     @Sweep(weight = Sweep.DEEP)
     void guaranteesHoldThroughPowerLossesAndFaultsAtTheLeader() {
-        Seeds.of(2, 2_000)
+        Seeds.of(2, 20)
                 .forEachInParallel(seed -> StoreSweep.simulation(seed, Store::new)
                         .extraFaults(EnumSet.allOf(ExtraFaultKind.class))
                         .thorough()

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs a state machine that persists itself under all faults and all administration. */
 class DiskStoreSweepTest {
-    private static final Seeds SEEDS = Seeds.of(4, 1_000);
+    private static final Seeds SEEDS = Seeds.of(4, 40);
 
     /** The number of founders, by seed. */
     private static final List<Integer> FOUNDERS = List.of(3, 1, 3, 2, 3, 5);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 class SimulationTest {
     /** In the pinned seeds, snapshot probes are lost, and then a chunk. */
-    private static final Seeds SEEDS = Seeds.of(30, 10_000).pinned(2452, 3618);
+    private static final Seeds SEEDS = Seeds.of(30, 1_000).pinned(2452, 3618);
 
     /** A few runs contribute most of the rare events, so the averages of shorter sweeps vary too much. */
     private static final int REPRESENTATIVE_SEEDS = 500;

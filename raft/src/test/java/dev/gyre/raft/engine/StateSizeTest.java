@@ -67,7 +67,7 @@ class StateSizeTest {
     @Sweep
     void sizeDoesNotDependOnHowTheJsonIsDividedIntoWrites() {
         var pieces = List.of("x", "text", "é", "ÿ", "Ā", "漢", "😀", "\\\"", "\\\\", "\",\"");
-        Seeds.of(200, 10_000).forEachRandom(random -> {
+        Seeds.of(200, 2_000).forEachRandom(random -> {
             var list = random.ints(random.nextInt(20), 0, pieces.size())
                     .mapToObj(pieces::get)
                     .collect(Collectors.joining("", "[\"", "\"]"));

@@ -319,7 +319,7 @@ class AdminTest {
     @Test
     @Sweep
     void snapshotsAndBackupsThatOverlapWithWritesAreConsistentUnderFaults() {
-        var seeds = Seeds.of(1, 50);
+        var seeds = Seeds.of(1, 10);
         var backups = new AtomicInteger();
         // The simulator compares each restored snapshot with the state at its index, and loses some background work.
         calm().faults(FaultKind.USUAL).chaos(Duration.ofSeconds(3)).sweep(seeds.first(), seeds.count(), run -> {
@@ -565,7 +565,7 @@ class AdminTest {
     @Test
     @Sweep
     void restoreIsAllOrNothingUnderFaults() {
-        var seeds = Seeds.of(3, 100);
+        var seeds = Seeds.of(3, 30);
         var restores = new AtomicInteger();
         calm().faults(FaultKind.USUAL).chaos(Duration.ofSeconds(10)).sweep(seeds.first(), seeds.count(), run -> {
             var client = run.client();

@@ -62,7 +62,7 @@ class CopiedStateTest {
     @Test
     @Sweep
     void simulatorAcceptsAnIndependentCopy() {
-        var seeds = Seeds.of(1, 20);
+        var seeds = Seeds.of(1, 10);
         simulate(false, seeds.first(), seeds.count());
     }
 

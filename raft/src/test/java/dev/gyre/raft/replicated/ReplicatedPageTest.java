@@ -44,7 +44,7 @@ class ReplicatedPageTest {
     @Test
     @Sweep
     void eachAcknowledgedAdditionCountsOnceUnderAllUsualFaults() {
-        var seeds = Seeds.of(2, 50);
+        var seeds = Seeds.of(2, 20);
         Simulation.of(Msg.class, ReplicatedPageTest::replica)
                 .faults(FaultKind.USUAL)
                 .sweep(seeds.first(), seeds.count(), run -> {

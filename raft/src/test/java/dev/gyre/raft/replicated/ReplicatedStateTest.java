@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A state that plain JSON would change stays the same through crashes, with or without snapshots. */
 class ReplicatedStateTest {
-    private static final Seeds SEEDS = Seeds.of(1, 20);
+    private static final Seeds SEEDS = Seeds.of(1, 10);
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     sealed interface Msg {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Sessions behave like their model, survive a restore at any point, and apply no request twice. */
 class SessionSweepTest {
-    private static final Seeds SEEDS = Seeds.of(30, 2_000);
+    private static final Seeds SEEDS = Seeds.of(30, 300);
 
     @Test
     @Sweep

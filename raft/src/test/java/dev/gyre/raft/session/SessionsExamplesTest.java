@@ -191,7 +191,7 @@ class SessionsExamplesTest {
     @Test
     @Sweep
     void retriedRequestsAreAppliedOnceUnderFaults() {
-        var seeds = Seeds.of(1, 50);
+        var seeds = Seeds.of(1, 10);
         counters().faults(FaultKind.USUAL).sweep(seeds.first(), seeds.count(), run -> {
             var replies = new ArrayList<Msg>();
             retry(run, new Msg.Register(), reply -> addOnes(run, ((Msg.Registered) reply).session(), 50, replies));

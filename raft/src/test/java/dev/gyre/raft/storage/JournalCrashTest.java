@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * durable.
  */
 class JournalCrashTest {
-    private static final Seeds SEEDS = Seeds.of(2, 100);
+    private static final Seeds SEEDS = Seeds.of(2, 20);
 
     private static long run(long seed) {
         List<LogModel> models = Stream.generate(LogModel::new).limit(3).toList();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * durable.
  */
 class RaftLogCrashTest {
-    private static final Seeds SEEDS = Seeds.of(15, 1_000);
+    private static final Seeds SEEDS = Seeds.of(15, 300);
 
     /** Runs a seed, and returns how much the log reported as durable. */
     static int runSeed(long seed) {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class DiscardedTopicsTest {
-    private static final Seeds SEEDS = Seeds.of(3, 300);
+    private static final Seeds SEEDS = Seeds.of(3, 30);
 
     private static String topic(Random random, int maxLength) {
         return random.ints(random.nextInt(maxLength + 1), 'a', 'e')

@@ -12,7 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class FormsTest {
-    private static final Seeds SEEDS = Seeds.of(5, 500);
+    private static final Seeds SEEDS = Seeds.of(5, 50);
     private static final byte[] BYTES = {1, 2, 3};
 
     @Test

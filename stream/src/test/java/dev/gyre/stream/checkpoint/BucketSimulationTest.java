@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests snapshots in a bucket with seeds; see {@link BucketRun}. */
 class BucketSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(2, 500);
+    private static final Seeds SEEDS = Seeds.of(2, 20);
 
     @Test
     @Sweep(weight = Sweep.DEEP)

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs {@link ControlSimulation} over many seeds. The replay of a failing seed prints its trace. */
 class ControlSimulationTest {
-    private static final Seeds SEEDS = Seeds.of(20, 300);
+    private static final Seeds SEEDS = Seeds.of(20, 200);
 
     @Test
     @Sweep

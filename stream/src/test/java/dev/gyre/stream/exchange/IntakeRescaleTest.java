@@ -9,6 +9,6 @@ class IntakeRescaleTest {
     @Test
     @Sweep
     void recordsWaitForTheirStateAndMarkerThroughConsecutiveRescales() {
-        Seeds.of(200, 20_000).forEach(IntakeRescaleRun::check);
+        Seeds.of(200, 2_000).forEach(IntakeRescaleRun::check);
     }
 }

@@ -74,6 +74,6 @@ class IntakeTest {
     @Test
     @Sweep
     void nothingFollowsTheFinalWatermarkWhicheverSenderIsIdle() {
-        Seeds.of(1000, 20_000).forEach(IntakeRun::check);
+        Seeds.of(1000, 10_000).forEach(IntakeRun::check);
     }
 }

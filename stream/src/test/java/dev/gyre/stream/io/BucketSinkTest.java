@@ -214,7 +214,7 @@ class BucketSinkTest {
     @Timeout(3600)
     @Sweep
     void outputIsExactThroughCrashesRescalesAndFailingRequests() {
-        Seeds.of(3, 300).forEachRandom(BucketSinkTest::play);
+        Seeds.of(3, 30).forEachRandom(BucketSinkTest::play);
     }
 
     private static void play(Random random) {

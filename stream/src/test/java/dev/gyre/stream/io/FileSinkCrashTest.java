@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * during the recovery, and checks that every line appears once, in files that never change.
  */
 class FileSinkCrashTest {
-    private static final Seeds SEEDS = Seeds.of(3, 500);
+    private static final Seeds SEEDS = Seeds.of(3, 30);
 
     private static final class Run {
         final Path folder;

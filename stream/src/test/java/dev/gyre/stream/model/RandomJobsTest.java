@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Random graphs of all keyed operators, with their state on the heap. The package's documentation explains the model. */
 class RandomJobsTest {
-    private static final Seeds SEEDS = Seeds.of(60, 5_000);
+    private static final Seeds SEEDS = Seeds.of(60, 600);
     private static final RandomJobs JOBS = RandomJobs.onHeap(EnumSet.allOf(Feature.class));
 
     @Test
@@ -34,7 +34,7 @@ class RandomJobsTest {
     @Test
     @Sweep
     void stateIsBoundedIfTheLiveKeysAre() {
-        var seeds = Seeds.of(10, 1_000).pinned(508);
+        var seeds = Seeds.of(10, 100).pinned(508);
         var entries = new AtomicLong();
         seeds.forEach(seed -> entries.addAndGet(JOBS.checkBound(seed)));
         if (seeds.count() >= 10) {

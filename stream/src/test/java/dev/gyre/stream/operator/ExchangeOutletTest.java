@@ -146,7 +146,7 @@ class ExchangeOutletTest {
     @Test
     @Sweep
     void receiversLearnWatermarksAcrossRescales() {
-        Seeds.of(500, 20_000).forEach(OutletRun::check);
+        Seeds.of(500, 5_000).forEach(OutletRun::check);
     }
 
     @Test

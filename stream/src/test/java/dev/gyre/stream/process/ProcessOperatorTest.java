@@ -146,7 +146,7 @@ class ProcessOperatorTest {
     @Test
     @Sweep
     void orderOfRecordsAndTimersDoesNotDependOnWhetherASnapshotHasStoredThem() {
-        Seeds.of(30, 1_000).forEachRandom(random -> {
+        Seeds.of(30, 300).forEachRandom(random -> {
             var times = random.longs(40, 1, 30).boxed().toList();
             var orders = new ArrayList<List<String>>();
             for (boolean isStoring : List.of(false, true)) {

@@ -22,7 +22,7 @@ class WaitingRecordsTest {
     @Test
     @Sweep
     void dueRecordsLeaveInTimeOrderWithThoseOfAKeyTogether() {
-        Seeds.of(60, 3_000).forEachRandom(random -> {
+        Seeds.of(60, 600).forEachRandom(random -> {
             var buffer = new WaitingRecords(HeapBackend.INSTANCE);
             var model = new ArrayList<Waiting>();
             long step = List.of(1L, 1_000_000L, 1L << 52).get(random.nextInt(3));

@@ -115,6 +115,6 @@ public final class SeededJob {
      */
     public static void forEachSeed(Consumer<Random> check) {
         // Without the multiplier, the generators of neighbouring seeds would begin alike.
-        Seeds.of(50, 5000).forEach(seed -> check.accept(new Random(seed * 0x9e3779b97f4a7c15L)));
+        Seeds.of(50, 500).forEach(seed -> check.accept(new Random(seed * 0x9e3779b97f4a7c15L)));
     }
 }

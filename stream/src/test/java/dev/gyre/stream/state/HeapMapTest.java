@@ -32,7 +32,7 @@ class HeapMapTest {
     @Test
     @Sweep
     void behavesLikeATreeMap() {
-        Seeds.of(30, 1000).forEachRandom(random -> {
+        Seeds.of(30, 300).forEachRandom(random -> {
             var keys = KEYS.get(random.nextInt(KEYS.size()));
             var map = new HeapMap(keys.apply(0), 0);
             var model = new TreeMap<Object, Object>(SortKeys::compare);

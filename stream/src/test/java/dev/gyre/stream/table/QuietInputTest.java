@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Operators in time order while their sources are silent, and after the end of a run. */
 class QuietInputTest {
-    private static final Seeds SEEDS = Seeds.of(10, 300);
+    private static final Seeds SEEDS = Seeds.of(10, 100);
     private static final long FAR_FUTURE = Duration.ofDays(100 * 366).toSeconds();
 
     private static final SeededJob JOINED = new SeededJob(flow -> Reading.collect(Reading.source(flow, "orders")
@@ -120,7 +120,7 @@ class QuietInputTest {
                 .groupBy("all", row -> "all")
                 .count("count")
                 .changes()));
-        Seeds.of(40, 1_000).forEachRandom(random -> {
+        Seeds.of(40, 400).forEachRandom(random -> {
             var run = start(job, random)
                     .partition("in", 0, Reading.of("ann=1@12 ann=0@14"))
                     .silence()
@@ -195,7 +195,7 @@ class QuietInputTest {
             Reading.collect(
                     rows.join("both", sums, (row, sum) -> row + "/" + sum).changes());
         });
-        Seeds.of(30, 1_000).forEachRandom(random -> {
+        Seeds.of(30, 300).forEachRandom(random -> {
             var run = start(job, random)
                     .partition("in", 0, Reading.of("a=1@10"))
                     .silence()

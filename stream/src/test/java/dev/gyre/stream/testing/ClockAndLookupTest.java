@@ -284,7 +284,7 @@ class ClockAndLookupTest {
     void lookupsBroadcastsAndArrivalTimesAreExactUnderTheUsualFaults() {
         var output = JobKit.<String>of(sink -> Job.named("priced", 8, flow -> priced(flow, sink)))
                 .assertExactlyOnce(Simulation.of(JobMessage.class, node -> (event, network) -> {})
-                        .seeds(Seeds.of(1, 100).list()));
+                        .seeds(Seeds.of(1, 10).list()));
 
         assertThat(output).hasSize(300).contains("9 {0=0}", "10 {0=0, 1=1}", "199 {0=18, 1=19}", "visit 99 1");
     }

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a sink which needs the records of each key in order gets them so through rescales and recoveries. */
 class KeyOrderTest {
-    private static final Seeds SEEDS = Seeds.of(2, 300);
+    private static final Seeds SEEDS = Seeds.of(2, 20);
     private static final int KEYS = 32;
 
     private record Ordered<T>(Sink<T> sink) implements Sink<T> {

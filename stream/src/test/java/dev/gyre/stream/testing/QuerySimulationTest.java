@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * that update gets, and the job commits these to a sink. An answer with a stamp that the sink never shows was rolled back.
  */
 class QuerySimulationTest {
-    private static final Seeds SEEDS = Seeds.of(4, 300);
+    private static final Seeds SEEDS = Seeds.of(4, 40);
     private static final long RECORDS = 600;
     private static final int KEYS = 6;
     private static final Duration TIMEOUT = Duration.ofSeconds(8);

@@ -100,7 +100,7 @@ class JobFrameCodecTest {
     @Sweep
     void framesWithAnyValuesSurvive() {
         var any = WindowRescaleTest.codec(RandomValues.TYPES);
-        Seeds.of(500, 10_000).forEach(seed -> {
+        Seeds.of(500, 5_000).forEach(seed -> {
             var frame = frame(new Random(seed), new RandomValues(seed));
             var back = any.decode(ByteBuffer.wrap(any.encode(frame)).asReadOnlyBuffer());
             assertThat(plain(back)).as("seed %d", seed).isEqualTo(plain(frame));
@@ -276,7 +276,7 @@ class JobFrameCodecTest {
     @Sweep
     @Slow
     void damagedFrameAllocatesNoMoreThanItsSizeJustifies() {
-        Seeds.of(1, 50).pinned(4).forEachRandom(this::checkAllocations);
+        Seeds.of(1, 10).pinned(4).forEachRandom(this::checkAllocations);
     }
 
     private void checkAllocations(Random random) {

@@ -40,7 +40,7 @@ class JoinsTest {
     @Test
     @Sweep
     void pairsMatchTheReference() {
-        Seeds.of(300, 10_000).forEachRandom(JoinsTest::run);
+        Seeds.of(300, 3_000).forEachRandom(JoinsTest::run);
     }
 
     private static void run(Random random) {

@@ -28,7 +28,7 @@ class TimedStateOperatorTest {
     @Test
     @Sweep
     void timersMatchTheReference() {
-        Seeds.of(500, 20_000).forEachRandom(TimedStateOperatorTest::run);
+        Seeds.of(500, 5_000).forEachRandom(TimedStateOperatorTest::run);
     }
 
     /** A function whose records are numbers that encode what to do with the state and the timer. */

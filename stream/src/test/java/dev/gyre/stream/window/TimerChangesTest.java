@@ -98,7 +98,7 @@ class TimerChangesTest {
     @Test
     @Sweep
     void changesAreSmallAndRestoreTheState() {
-        Seeds.of(30, 1000).pinned(161).forEachRandom(TimerChangesTest::run);
+        Seeds.of(30, 300).pinned(161).forEachRandom(TimerChangesTest::run);
     }
 
     @Test

@@ -32,7 +32,7 @@ class WindowsTest {
     @Test
     @Sweep
     void resultsMatchTheReference() {
-        Seeds.of(400, 20_000).forEachRandom(WindowsTest::run);
+        Seeds.of(400, 4_000).forEachRandom(WindowsTest::run);
     }
 
     /** The ways in which an aggregate can collect the values of a window, which arrive in ascending order. */

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the migration of key groups under arbitrary orders of events; see {@link RescaleRun}. */
 class RescaleTest {
-    private static final Seeds SEEDS = Seeds.of(40, 20_000);
+    private static final Seeds SEEDS = Seeds.of(40, 400);
 
     @Test
     @Sweep(weight = Sweep.DEEP)

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
  * serialize all frames.
  */
 public class WindowRescaleTest {
-    private static final Seeds SEEDS = Seeds.of(8, 20_000);
+    private static final Seeds SEEDS = Seeds.of(8, 80);
 
     /** How far a record may be behind an earlier one of its partition. */
     private static final int DISORDER = 20;

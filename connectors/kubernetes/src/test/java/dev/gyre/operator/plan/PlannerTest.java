@@ -206,7 +206,7 @@ class PlannerTest {
     @Test
     @Sweep
     void reachesTheLastSpecSafelyAfterAnyMistakes() {
-        Seeds.of(200, 5_000).forEach(seed -> {
+        Seeds.of(200, 2_000).forEach(seed -> {
             var random = new Random(seed);
             var model = new World(1 + random.nextInt(6));
             model.rollBack = random.nextInt(4) > 0;

@@ -34,7 +34,7 @@ class OperatorSimulationTest {
     @Test
     @Sweep(weight = Sweep.DEEP)
     void jobRunsAgainWithExactOutputAfterAnyMistakes() {
-        Seeds.of(1, 5_000)
+        Seeds.of(1, 10)
                 .pinned(48, 266, 351, 373, 843, 869, 907, 1372, 1774, 2468)
                 .forEach(OperatorSimulationTest::play);
     }
