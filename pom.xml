@@ -37,6 +37,8 @@
     <module>admin</module>
     <module>junit</module>
     <module>replica</module>
+    <module>examples</module>
+    <module>maelstrom-bin</module>
     <module>connectors/kafka</module>
     <module>connectors/jdbc</module>
     <module>connectors/postgres</module>
@@ -48,9 +50,7 @@
     <module>connectors/flink</module>
     <module>connectors/orders</module>
     <module>connectors/kubernetes</module>
-    <module>examples</module>
     <module>compatibility</module>
-    <module>maelstrom-bin</module>
   </modules>
 
   <properties>
@@ -477,6 +477,10 @@
                 <!-- The compiler exits before the optimizing JIT compiler would pay off. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseSerialGC</arg>
+                <!-- The first compiler, which runs alone, archives its classes for the sixty that follow. -->
+                <arg>-J-XX:+AutoCreateSharedArchive</arg>
+                <arg>-J-XX:SharedArchiveFile=${maven.multiModuleProjectDirectory}/test-support/target/javac.jsa</arg>
+                <arg>-J-Xlog:disable</arg>
               </compilerArgs>
             </configuration>
             <executions>
@@ -701,7 +705,7 @@
           <configuration>
             <!-- Mockito attaches an agent to its own JVM; class sharing would warn about that. Simulations make
                  short-lived garbage, which this collector handles at the least cost. -->
-            <argLine>-XX:+EnableDynamicAgentLoading -Xshare:off -Xmx1g -Xmn192m -XX:+UseParallelGC ${test.jit}</argLine>
+            <argLine>-XX:+EnableDynamicAgentLoading -XX:-PrintWarnings -Xmx1g -Xmn192m -XX:+UseParallelGC ${test.jit}</argLine>
             <!-- Tests use internal packages, so they run on the class path. -->
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>

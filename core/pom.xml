@@ -12,6 +12,10 @@
   <name>Gyre core</name>
   <description>The node: its API, its hosts, a deterministic simulator, and checkers of histories.</description>
 
+  <properties>
+    <test.jit>${test.jit.short}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>

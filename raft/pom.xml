@@ -12,6 +12,10 @@
   <name>Gyre Raft</name>
   <description>An embeddable Raft for nodes written with Gyre.</description>
 
+  <properties>
+    <test.jit>${test.jit.short}</test.jit>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.gyre</groupId>

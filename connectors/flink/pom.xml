@@ -80,7 +80,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- The parent's options, plus the packages that Flink's start scripts open for its serializer. -->
-          <argLine>-XX:+EnableDynamicAgentLoading -Xshare:off -Xmx1g ${test.jit} --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
+          <argLine>-XX:+EnableDynamicAgentLoading -XX:-PrintWarnings -Xmx1g ${test.jit} --add-opens=java.base/java.lang=ALL-UNNAMED</argLine>
         </configuration>
       </plugin>
     </plugins>

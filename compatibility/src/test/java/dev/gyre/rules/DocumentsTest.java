@@ -2,6 +2,7 @@ package dev.gyre.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Checks the documentation as far as a build can: its code is compiled, its links resolve, the names that it
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * <p>A block of Java in a page names the source file that contains its lines. An example in Javadoc may come from any
  * source file. In both, a line {@code // …} stands for omitted lines.
  */
+@Execution(ExecutionMode.CONCURRENT)
 class DocumentsTest {
     private static final String README = "README.org";
     private static final String INDEX = "docs/README.md";
@@ -132,6 +136,7 @@ class DocumentsTest {
     }
 
     @Test
+    @Slow
     void examplesInJavadocStandInCompiledCode() throws IOException {
         List<List<String>> compiled = new ArrayList<>();
         for (var source : Project.sources()) {

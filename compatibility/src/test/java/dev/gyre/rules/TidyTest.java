@@ -9,8 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Checks that sources have no loose ends and that every package is documented. */
+@Execution(ExecutionMode.CONCURRENT)
 class TidyTest {
     /** Assembled so that this file does not break its own rule. */
     private static final Pattern LOOSE_END = Pattern.compile("TO" + "DO|FIX" + "ME|XX" + "X");

@@ -29,11 +29,11 @@ class RotTest {
                 counts.getOrDefault("groups without a whole quorum", 0L) / 2,
                 counts.getOrDefault("groups beyond repair", 0L) / 2);
         // A run checks its groups twice at its end, so each such group is counted twice.
-if (Seeds.checksCoverage()) {
-assertThat(counts.getOrDefault("groups beyond repair", 0L)).isLessThanOrEqualTo(2 + SEEDS.count() / 50);
-        assertThat(counts.getOrDefault("groups without a whole quorum", 0L))
-                .isLessThanOrEqualTo(6 + SEEDS.count() / 10);
-}
+        if (Seeds.checksCoverage()) {
+            assertThat(counts.getOrDefault("groups beyond repair", 0L)).isLessThanOrEqualTo(2 + SEEDS.count() / 50);
+            assertThat(counts.getOrDefault("groups without a whole quorum", 0L))
+                    .isLessThanOrEqualTo(6 + SEEDS.count() / 10);
+        }
         if (SEEDS.count() >= 100) {
             assertThat(counts.getOrDefault("lacks entries", 0L)).isGreaterThan(SEEDS.count() / 20);
         }

@@ -18,6 +18,7 @@ import dev.gyre.raft.HostValue.HostPut;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.storage.SnapshotWriter;
+import dev.gyre.testsupport.Slow;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -123,6 +124,7 @@ class StreamedSnapshotTest {
     }
 
     @Test
+    @Slow
     void crashInTheMiddleOfAStreamLeavesTheOlderSnapshotAndTheLog() {
         int cut = 0;
         for (int seed = 1; seed <= 40; seed++) {

@@ -50,6 +50,7 @@ class OperationTest {
     }
 
     @Test
+    @Slow
     void furtherGroupIsBackedUpRestoredAndDeletedOnItsOwn() throws IOException {
         var file = folder.resolve("backup");
         try (var cluster = NetCluster.start(folder, BANK);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
  * indexes and fencing tokens only rise, a restore yields the state of its backup, and every group serves again.
  */
 class ReplicaSweepTest {
-    private static final Seeds SEEDS = Seeds.of(20, 300).pinned(134, 1442, 6513, 8620, 9775);
+    private static final Seeds SEEDS = Seeds.of(20, 500).pinned(134, 1442, 6513, 8620, 9775);
 
     /** Fewer seeds need not reach every situation. */
     private static final int REPRESENTATIVE_SEEDS = 500;

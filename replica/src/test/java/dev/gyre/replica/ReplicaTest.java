@@ -15,6 +15,7 @@ import dev.gyre.net.NetSettings;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
+import dev.gyre.testsupport.Slow;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -162,6 +163,7 @@ class ReplicaTest {
     }
 
     @Test
+    @Slow
     void leadersTaskSeesAllEarlierCommandsAndIsInterruptedBeforeTheNextStarts() throws InterruptedException {
         record Term(String node, long token, BigDecimal balance) {}
         var terms = new LinkedBlockingQueue<Term>();
@@ -239,6 +241,7 @@ class ReplicaTest {
     }
 
     @Test
+    @Slow
     void nonDeterministicMachineIsReportedInTheProblemsTheStatusAndTheMetrics() {
         var spec = ReplicaSpec.of(Faulty.class, Faulty::new).withHashInterval(Duration.ofMillis(100));
         try (var cluster = NetCluster.start(folder, spec)) {

@@ -7,6 +7,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.replica.wire.Wire;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,6 +120,7 @@ class SessionTest {
     }
 
     @Test
+    @Slow
     void abandonedSessionsAreEvictedForANewClient() {
         Script.run(Registry.SPEC, script -> {
             var first = script.client(Registry.SPEC);

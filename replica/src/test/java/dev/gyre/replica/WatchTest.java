@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Promise;
 import dev.gyre.replica.wire.Wire;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Optional;
@@ -34,6 +35,7 @@ class WatchTest {
     }
 
     @Test
+    @Slow
     void eventsOfTimersThatAreDueTogetherAreSplitIntoPages() {
         var spec = Registry.SPEC.withEventHistory(32 << 20);
         Script.run(spec, script -> {

@@ -16,6 +16,7 @@ import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.WindowUpdate;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the manual's table of allowed changes, row by row. Each case takes a savepoint of one program, and gives it to
  * the dry run and to a real start of another; see {@link Upgrade} for the input.
  */
+@Slow
 class AllowedChangesTest {
     private static final Path PAGE = Path.of("../docs/reference/compatibility.md");
     private static final String HEADING = "### Keys, values and state of a job";

@@ -7,6 +7,7 @@ import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.metrics.Recommendation;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -71,6 +72,7 @@ class AutoscaleSimulationTest {
     }
 
     @Test
+    @Slow
     void jobUsesTheNodesThatThereAreAndRecommendsMoreAlsoUnderANewLeader() {
         var cluster = new LoadedCluster(1, Optional.of(SETTINGS), nanos -> 8 * RATE * nanos / SECOND, 8400);
         var seen = new ArrayList<JobMetrics>();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -66,6 +67,7 @@ class ChangedTypeArgumentsTest {
     }
 
     @Test
+    @Slow
     void anotherTypeThatShowsOnlyInTheLastKeyIsRefusedBeforeTheSnapshotCommits() throws Exception {
         LongFunction<Optional<Long>> rarely = number -> Optional.of(7L).filter(seven -> number % HALF == HALF - 1);
         refuses(
@@ -109,6 +111,7 @@ class ChangedTypeArgumentsTest {
     }
 
     @Test
+    @Slow
     void anotherTypeOfElementsInASetIsRefused() throws Exception {
         refuses(
                 distinctInFold(number -> (int) number),

@@ -92,6 +92,7 @@ class ChangingPartitionsTest {
     }
 
     @Test
+    @Slow
     void boundedSourceEndsWithoutItsDeselectedPartitions() throws InterruptedException {
         source.isBounded = true;
         source.append("live", 0L);

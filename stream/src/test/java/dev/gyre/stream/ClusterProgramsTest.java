@@ -8,6 +8,7 @@ import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests, in the simulator, a cluster whose nodes are restarted, with the same program or with another one. */
+@Slow
 class ClusterProgramsTest {
     private WordFiles files;
 

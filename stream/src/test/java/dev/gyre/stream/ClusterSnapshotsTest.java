@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests where a job on three nodes stores its snapshots, and what it reports when it cannot. Uses real time and files.
  */
+@Slow
 class ClusterSnapshotsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -112,7 +113,6 @@ class ClusterSnapshotsTest {
     }
 
     @Test
-    @Slow
     void sharedFolderMayComeLaterAndIsKeptClean() throws IOException {
         var shared = folder.resolve("shared");
         try (var host = start(id -> ClusterJob.Settings.workers(3).snapshotsIn(shared))) {
@@ -163,7 +163,6 @@ class ClusterSnapshotsTest {
     }
 
     @Test
-    @Slow
     void boundHoldsTwoStates() {
         var settings = ClusterJob.Settings.workers(2);
         var two = new ClusterJob.Settings(

@@ -11,6 +11,7 @@ import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.MembershipAdminMessage;
 import dev.gyre.stream.node.MembershipAdminMessage.AddNode;
 import dev.gyre.stream.node.MembershipAdminMessage.RemoveNode;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests, in the simulator, a cluster whose nodes come and go. */
+@Slow
 class ElasticClusterTest {
     private WordFiles files;
     private Job job;

@@ -77,6 +77,7 @@ class FailingJobTest {
     }
 
     @Test
+    @Slow
     void missingKeyNamesItsOperatorAndTheRecord() {
         fails(
                 flow -> flow.source("in", Sources.of("ann", "", "bob"))
@@ -90,6 +91,7 @@ class FailingJobTest {
     }
 
     @Test
+    @Slow
     void errorsEndTheJobAsExceptionsDo() {
         fails(
                 flow -> flow.source("in", Sources.of("a\nb"))
@@ -103,6 +105,7 @@ class FailingJobTest {
     }
 
     @Test
+    @Slow
     void functionOfAStateNamesIt() {
         fails(
                 flow -> flow.source("in", Sources.of("7", "x"))
@@ -141,6 +144,7 @@ class FailingJobTest {
     }
 
     @Test
+    @Slow
     void snapshotThatWasDeletedEndsTheJob(@TempDir Path data) throws Throwable {
         var job = run(
                 ONE_MORE.durableIn(data),
@@ -228,6 +232,7 @@ class FailingJobTest {
     }
 
     @Test
+    @Slow
     void keyOfATypeThatNoneMayHaveNamesItsOperatorAndTheRecord() {
         fails(
                 flow -> flow.source("in", Sources.of("a"))
@@ -241,6 +246,7 @@ class FailingJobTest {
     }
 
     @Test
+    @Slow
     void nullIsNoState() {
         assertThatThrownBy(run(
                         ONE_MORE,

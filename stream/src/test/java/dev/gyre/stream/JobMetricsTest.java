@@ -13,6 +13,7 @@ import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.metrics.OperatorMetrics;
 import dev.gyre.stream.node.MetricsGraph;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -160,6 +161,7 @@ class JobMetricsTest {
     }
 
     @Test
+    @Slow
     void restartCountsAsARecoveryAndReplayedRecordsCountAgain() throws InterruptedException {
         var hasFailed = new AtomicBoolean();
         var metrics = run(

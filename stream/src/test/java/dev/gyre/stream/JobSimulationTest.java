@@ -33,6 +33,7 @@ class JobSimulationTest {
 
     @Test
     @Sweep(weight = Sweep.DEEP)
+    @Slow
     void outputIsExactThroughCrashes() {
         sweep(JobRun.Kind.DIRECT, Seeds.of(2, 40));
     }
@@ -52,12 +53,14 @@ class JobSimulationTest {
 
     @Test
     @Sweep(weight = Sweep.DEEP)
+    @Slow
     void outputIsExactWhenFramesAreSplit() {
         sweep(JobRun.Kind.IN_PIECES, Seeds.of(1, 40));
     }
 
     @Test
     @Sweep(weight = Sweep.DEEP)
+    @Slow
     void outputIsExactWithSnapshotsThroughRaft() {
         sweep(JobRun.Kind.DIRECT.onRaft(), Seeds.of(1, 40).pinned(2095));
     }

@@ -3,7 +3,9 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,10 +15,16 @@ import org.junit.jupiter.api.Test;
 /** A node of a job is killed between any two messages of a snapshot and of rescales: see {@link KillSweep}. */
 @Slow
 class KillSweepTest {
-    /** The number of messages between kill points; at full effort, a node is killed after every message. */
-    private static final int STRIDE = Effort.isFull() ? 1 : 150;
+    /** The number of messages between kill points. Searches reach the points in between. */
+    private static final int STRIDE = Effort.isFull() ? 30 : 150;
 
     private static final Path TABLE = Path.of("target", "job-kills.txt");
+
+    @Test
+    @Sweep(weight = Sweep.DEEP)
+    void operationEndsIfANodeIsKilledAfterARandomMessage() {
+        Seeds.of(1, 10).forEach(KillSweep::check);
+    }
 
     @Test
     void operationsEndWhicheverNodeIsKilledAfterWhicheverMessage() throws IOException {

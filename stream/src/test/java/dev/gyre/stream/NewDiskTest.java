@@ -28,6 +28,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a cluster job's totals stay exact while its nodes lose their disks in turn and are replaced. */
+@Slow
 class NewDiskTest {
     private static final Seeds SEEDS = Seeds.of(1, 6);
     private static final Duration AWAY = Duration.ofMillis(300);
@@ -127,7 +128,6 @@ class NewDiskTest {
 
     @Test
     @Sweep
-    @Slow
     void jobRunsOnWithExactTotalsWhileOneDiskAfterTheOtherIsLost() {
         SEEDS.forEach(seed -> {
             play(seed);
@@ -148,7 +148,6 @@ class NewDiskTest {
     }
 
     @Test
-    @Slow
     void nodeCanReplaceAndRemoveItselfButThenChangesNothing() {
         world = new JobWorld(2500, 36);
         NumbersJob.runIn(world);

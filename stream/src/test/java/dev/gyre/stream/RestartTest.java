@@ -18,6 +18,7 @@ import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.testsupport.Slow;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * Tests how soon records flow again after all nodes have crashed and restarted, with the slow ticks of a
  * {@link LocalJob}.
  */
+@Slow
 class RestartTest {
     private static final Timing TIMING = Timing.of(Duration.ofSeconds(6), Duration.ofSeconds(9), Duration.ofSeconds(2));
     private static final ControlSettings CONTROL = new ControlSettings(

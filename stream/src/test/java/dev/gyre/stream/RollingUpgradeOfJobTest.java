@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests, in the simulator, the replacement of a running job's program, one node at a time. */
+@Slow
 class RollingUpgradeOfJobTest {
     private WordFiles files;
     private Job old;
@@ -69,7 +70,6 @@ class RollingUpgradeOfJobTest {
     }
 
     @Test
-    @Slow
     void refusedProgramNeverTakesOverEvenFromAMinority() {
         var renamed = Job.named("words", 8, flow -> files.count(flow, "woods", files.following("in"), "out"));
         new ClusterScript(3, node -> old)
@@ -96,7 +96,6 @@ class RollingUpgradeOfJobTest {
     }
 
     @Test
-    @Slow
     void jobReturnsToTheOldProgramIfTheNewOneFailsBeforeItsFirstSnapshot() throws IOException {
         files.append("tapped", "a");
         var failing = Job.named("words", 8, flow -> {
@@ -119,7 +118,6 @@ class RollingUpgradeOfJobTest {
     }
 
     @Test
-    @Slow
     void sourceCanBeDroppedAndIsReadAnewWhenItIsAddedAgain() throws IOException {
         files.append("tapped", "a");
         var seen = new ArrayList<String>();

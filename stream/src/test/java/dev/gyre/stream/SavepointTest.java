@@ -11,6 +11,7 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.TextFiles;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,6 +152,7 @@ class SavepointTest {
     }
 
     @Test
+    @Slow
     void clusterGoesOnWhereThreadsHaveStopped() throws Exception {
         var savepoint = saved();
         limit.set(RECORDS);
@@ -166,6 +168,7 @@ class SavepointTest {
     }
 
     @Test
+    @Slow
     void snapshotIsKeptWhileItIsCopiedThoughOthersFollowAtOnce() throws Exception {
         try (var running = LocalJob.start(job(), LocalJob.Settings.workers(1).snapshotEvery(Duration.ofNanos(1_000)))) {
             readUpTo(RECORDS / 2);

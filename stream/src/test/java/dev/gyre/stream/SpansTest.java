@@ -7,6 +7,7 @@ import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.Spans;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalTime;
@@ -43,6 +44,7 @@ class SpansTest {
 
     /** Spans are contiguous even if a day begins in an hour that a clock change repeats or skips. */
     @Test
+    @Slow
     void spansLieOneBehindTheOther() {
         var all = List.of(
                 Spans.days(BERLIN),

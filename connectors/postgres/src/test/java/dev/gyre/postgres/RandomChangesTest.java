@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.api.Change;
 import dev.gyre.testsupport.Seeds;
-import dev.gyre.testsupport.Sweep;
 import dev.gyre.testsupport.Slow;
+import dev.gyre.testsupport.Sweep;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -176,9 +176,9 @@ class TroubleTest {
                 rejected.incrementAndGet();
             }
         });
-if (Seeds.checksCoverage()) {
-assertThat(rejected).hasValueGreaterThan(0);
-}
+        if (Seeds.checksCoverage()) {
+            assertThat(rejected).hasValueGreaterThan(0);
+        }
         assertThatThrownBy(() -> deserializer.deserialize("orders", "{\"id\": 1}".getBytes(StandardCharsets.UTF_8)))
                 .isInstanceOf(SerializationException.class)
                 .hasMessageContaining("wire format");

@@ -162,6 +162,7 @@ class DiskJobTest {
     }
 
     @Test
+    @Slow
     void savepointMovesFromHeapToDiskAndBackAndStateMovesBetweenThreads() throws InterruptedException {
         var output = new ConcurrentLinkedQueue<String>();
         var limit = new AtomicLong();

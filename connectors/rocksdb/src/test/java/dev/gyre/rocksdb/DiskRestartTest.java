@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the files that the snapshots of a job with state on disk consist of, and restarts from them. */
+@Slow
 class DiskRestartTest {
     private static final int KEYS = 400;
     private static final String BALLAST = "x".repeat(1_000);
@@ -146,7 +147,6 @@ class DiskRestartTest {
 
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 2", "1, 2", "2, 1"})
-    @Slow
     void restartDecodesOnlyWhatItsRecordsNeed(int before, int after) throws InterruptedException {
         run(disk(), before, 40, 90, 90, 90, 90);
         CREATED.set(0);
@@ -251,7 +251,6 @@ class DiskRestartTest {
     }
 
     @Test
-    @Slow
     void damageThatSparesTheStateIsLeftBehind() throws IOException, InterruptedException {
         run(disk(), 1, KEYS);
         overwrite(largest(storedFiles().stream()), 38); // the header of the first large value
@@ -267,7 +266,6 @@ class DiskRestartTest {
     }
 
     @Test
-    @Slow
     void damagedFileEndsTheJobAndIsNamed() throws IOException, InterruptedException {
         run(disk(), 1, KEYS);
         var damaged = damageAValue();
@@ -295,7 +293,6 @@ class DiskRestartTest {
     }
 
     @Test
-    @Slow
     void typesOfKeysThatARunHasNotReadAreStillChecked() throws InterruptedException {
         run(disk(), 1, KEYS);
         run(disk(), 1, 0);

@@ -24,6 +24,7 @@ import dev.gyre.stream.window.EventTimeOperator.Settings;
 import dev.gyre.stream.window.IntervalBounds;
 import dev.gyre.stream.window.TtlFunction;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -222,6 +223,7 @@ class TimedOperatorsTest {
     @ParameterizedTest
     @EnumSource
     @Sweep
+    @Slow
     void outputIsExactThroughKillsMovesAndSwitchesOfStorage(Kind kind) {
         var openedFiles = new AtomicInteger();
         SEEDS.forEach(seed -> {
@@ -230,9 +232,9 @@ class TimedOperatorsTest {
             openedFiles.addAndGet(run.openedFiles);
             disks.close();
         });
-if (Seeds.checksCoverage()) {
-assertThat(openedFiles).as("restores that have opened files").hasPositiveValue();
-}
+        if (Seeds.checksCoverage()) {
+            assertThat(openedFiles).as("restores that have opened files").hasPositiveValue();
+        }
     }
 
     /** A run that checks each step against an undisturbed one. After a restore, only each key's order is defined. */

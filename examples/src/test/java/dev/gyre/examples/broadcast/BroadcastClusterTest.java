@@ -154,6 +154,7 @@ final class BroadcastClusterTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"star", "tree4", "sqrt", "given"})
+    @Slow
     void elementsReachAllNodesOverTheWire(String topology) {
         var options = options("--topology", topology, "--batch-ms", "5");
         try (var cluster = StreamCluster.start(5, Msg.class, factory(options))) {

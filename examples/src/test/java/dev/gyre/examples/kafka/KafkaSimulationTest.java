@@ -9,6 +9,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.Processes;
 import dev.gyre.examples.kafka.KafkaNode.Msg;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.util.List;
 import java.util.TreeMap;
@@ -62,6 +63,7 @@ final class KafkaSimulationTest {
     }
 
     @Test
+    @Slow
     void oneNodeAloneHoldsToo() {
         cluster(1).faults(FaultKind.WITHOUT_CRASHES).sweep(1, 5, KafkaSimulationTest::logsHold);
     }

@@ -9,6 +9,7 @@ import dev.gyre.core.simulation.AdminPlan;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Scenario;
 import dev.gyre.core.simulation.Simulation;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ class KvAdministrationTest {
     };
 
     @Test
+    @Slow
     void noPutIsLostWhileMembersChange() {
         Simulation.of(KvMsg.class, KvNode::new).administration(AdminKind.ALL).sweep(1, 10, noPutIsLost);
     }

@@ -12,6 +12,7 @@ import dev.gyre.examples.Processes;
 import dev.gyre.examples.kafka.KafkaScenario;
 import dev.gyre.examples.raftkafka.RaftKafkaNode.Msg;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.List;
@@ -70,6 +71,7 @@ final class RaftKafkaSimulationTest {
     }
 
     @Test
+    @Slow
     void oneNodeAloneHoldsToo() {
         cluster(1).sweep(1, 5, RaftKafkaSimulationTest::logsHold);
     }

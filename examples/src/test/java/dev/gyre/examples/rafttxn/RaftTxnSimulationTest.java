@@ -15,6 +15,7 @@ import dev.gyre.examples.rafttxn.RaftTxnNode.Kind;
 import dev.gyre.examples.rafttxn.RaftTxnNode.Msg;
 import dev.gyre.examples.rafttxn.RaftTxnNode.Op;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,6 +101,7 @@ final class RaftTxnSimulationTest {
     }
 
     @Test
+    @Slow
     void oneNodeAloneIsStrictSerializableToo() {
         cluster(1).sweep(1, 5, RaftTxnSimulationTest::transactionsAreStrictSerializable);
     }

@@ -112,12 +112,13 @@ class SqliteStoreTest {
                 store.close();
             }
         });
-if (Seeds.checksCoverage()) {
-assertThat(restored).as("restored checkpoints").hasPositiveValue();
-}
+        if (Seeds.checksCoverage()) {
+            assertThat(restored).as("restored checkpoints").hasPositiveValue();
+        }
     }
 
     @Test
+    @Slow
     void fullStoreAcceptsWritesAgainAfterADelete(@TempDir Path folder) {
         try (var host = LocalHost.of(1, LocalSettings.defaults().dataIn(folder));
                 var store = Replica.start(host, "n0", SqliteStore.SPEC.withQuota(100_000))) {

@@ -9,6 +9,7 @@ import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.testsupport.Slow;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +28,7 @@ class TableExamplesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
+    @Slow
     void orderIsBilledAtThePriceOfItsOwnTime(int workers) throws InterruptedException {
         var prices = Sources.of(new Price(10, "tea", 300), new Price(20, "tea", 350));
         var orders = Sources.of(new Order(9, "tea", 1), new Order(19, "tea", 2), new Order(20, "tea", 2));

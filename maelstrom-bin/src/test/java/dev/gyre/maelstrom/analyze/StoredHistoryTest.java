@@ -142,6 +142,7 @@ class StoredHistoryTest {
     }
 
     @Test
+    @Slow
     void someOfTheseRunsAreWrong() {
         var verdicts = LongStream.rangeClosed(1, 20)
                 .mapToObj(seed ->

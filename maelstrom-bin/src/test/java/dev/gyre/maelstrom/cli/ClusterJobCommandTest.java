@@ -8,6 +8,7 @@ import dev.gyre.examples.streamcount.StreamCountNode.Msg;
 import dev.gyre.net.NetClient;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
+import dev.gyre.testsupport.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@code job} command against a job on three networked nodes. */
 @Timeout(60)
+@Slow
 class ClusterJobCommandTest {
     private static final List<NetNode<?, ?>> NODES = new ArrayList<>();
 

@@ -30,12 +30,15 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 /** Tests the commands that a new user copies. The plans of {@code maelstrom test} run here in virtual time. */
+@Execution(ExecutionMode.CONCURRENT)
 class FirstStepsTest {
     /** With these seeds, the first partition of three nodes leaves no majority, and is drawn to outlast the run. */
     private static final long[] WITHOUT_MAJORITY = {12, 14};

@@ -177,6 +177,7 @@ class RaftDiskTest {
     }
 
     @Test
+    @Slow
     void folderThatGoesAwayEndsTheNodeAtTheNextFileAndTheOthersServe() throws Exception {
         try (var store = new LocalStore(folder, 3, "--snapshot-kib", "64")) {
             store.startAll();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.gyre.core.host.Node;
+import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
@@ -32,6 +33,7 @@ class ClassCacheTest extends LaunchFixture {
     }
 
     @Test
+    @Slow
     void theFirstStartDoesNotWaitForTheCacheAndTheNextUsesIt() throws Exception {
         run(withCaches(), script("broadcast"));
         awaitCache("broadcast");
@@ -111,6 +113,7 @@ class ClassCacheTest extends LaunchFixture {
     }
 
     @Test
+    @Slow
     void aServerHasACacheOfItsOwnThatIsTrainedWithoutItsSettings() throws Exception {
         var environment = new TreeMap<>(withCaches());
         environment.put("GYRE_JAVA_OPTIONS", "-Xlog:gc:real.log");

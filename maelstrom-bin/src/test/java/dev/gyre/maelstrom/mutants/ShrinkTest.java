@@ -3,10 +3,13 @@ package dev.gyre.maelstrom.mutants;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.maelstrom.shrink.RunNarrative;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Failing runs become small and still fail by the same anomaly. {@link ShrinkBenchmark} looks at a mutant of each workload. */
+@Execution(ExecutionMode.CONCURRENT)
 class ShrinkTest {
     @ParameterizedTest
     @CsvSource({

@@ -10,6 +10,7 @@ import dev.gyre.net.gateway.ClientProtocol;
 import dev.gyre.net.testing.Guarded;
 import dev.gyre.net.testing.LineClient;
 import dev.gyre.net.testing.Msg;
+import dev.gyre.testsupport.Slow;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -78,6 +79,7 @@ class ConnectionLimitsTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
+    @Slow
     void silentAndIdleConnectionsAreClosedButNotThoseWithAnOpenRequest() throws Exception {
         try (var node = start(NetOptions.DEFAULT.withIdleTimeout(Duration.ofSeconds(2)));
                 var waiting = new LineClient(node.address())) {

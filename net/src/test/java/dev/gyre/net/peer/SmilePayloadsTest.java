@@ -25,6 +25,7 @@ import dev.gyre.core.link.Stamp;
 import dev.gyre.testsupport.CollidingKeys;
 import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import io.netty.buffer.ByteBufOutputStream;
 import io.netty.buffer.Unpooled;
@@ -247,6 +248,7 @@ class SmilePayloadsTest {
     }
 
     @Test
+    @Slow
     void damagedFramesAreRefusedAndNeverFailOtherwise() throws Exception {
         var random = new Random(42);
         var wire = Unpooled.buffer();
@@ -255,7 +257,7 @@ class SmilePayloadsTest {
         var whole = new byte[wire.readableBytes() - Frame.LENGTH_BYTES];
         wire.skipBytes(Frame.LENGTH_BYTES).readBytes(whole);
         int read = 0;
-        for (int i = 0; i < Effort.trials(Effort.scale(4_000, 200_000)); i++) {
+        for (int i = 0; i < Effort.scale(4_000, 200_000); i++) {
             var damaged = Arrays.copyOf(whole, random.nextInt(whole.length + 1));
             for (int j = 0; j < 3 && damaged.length > 0; j++) {
                 damaged[random.nextInt(damaged.length)] = (byte) random.nextInt();

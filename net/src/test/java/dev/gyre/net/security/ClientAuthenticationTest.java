@@ -14,6 +14,7 @@ import dev.gyre.net.Tls;
 import dev.gyre.net.testing.Guarded;
 import dev.gyre.net.testing.LineClient;
 import dev.gyre.testsupport.CapturedLog;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -126,6 +127,7 @@ class ClientAuthenticationTest {
 
     @Test
     @Execution(ExecutionMode.CONCURRENT)
+    @Slow
     void revokingATokenEndsItsOpenConnection() throws Exception {
         start(PLAIN, withTokens());
         try (var client = new LineClient(node.address())) {

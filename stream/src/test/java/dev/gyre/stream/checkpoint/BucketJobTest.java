@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Tests what an operator sees of a simulated cluster whose snapshots are in a bucket. */
+@Slow
 class BucketJobTest {
     private final BucketWorld world = new BucketWorld(1);
 
@@ -56,7 +57,6 @@ class BucketJobTest {
     }
 
     @Test
-    @Slow
     void overdueSnapshotIsReportedUntilOneCommits() {
         var overdue = "has committed no snapshot for more than 60 s";
         var last = run(world.jobIn("a"), 75, cluster -> {
@@ -71,7 +71,6 @@ class BucketJobTest {
     }
 
     @Test
-    @Slow
     void idleJobSendsLittleMoreThanItsSnapshotsNeed() {
         var requests = new TreeMap<String, Long>();
         var first = new long[1];
@@ -97,7 +96,6 @@ class BucketJobTest {
     }
 
     @Test
-    @Slow
     void objectThatTheBucketHasLostIsReplacedWithinAMinute() {
         world.feed(100);
         run(
@@ -225,7 +223,6 @@ class BucketJobTest {
     }
 
     @Test
-    @Slow
     void workerThatCannotWriteDoesNotFillTheBucket() {
         world.watch("a");
         run(world.jobIn("a"), 30, cluster -> {

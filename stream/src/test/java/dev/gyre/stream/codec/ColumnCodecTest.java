@@ -3,6 +3,7 @@ package dev.gyre.stream.codec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.testsupport.Slow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -191,6 +192,7 @@ class ColumnCodecTest {
     }
 
     @Test
+    @Slow
     void damagedBytesAreRefusedOrAreOtherValues() {
         var random = new Random(1);
         int rows = ColumnTags.MIN_ROWS;

@@ -239,9 +239,9 @@ class SupportedTypesTest {
                 refused[0]++;
             }
         });
-if (Seeds.checksCoverage()) {
-assertThat(refused[0]).isPositive();
-}
+        if (Seeds.checksCoverage()) {
+            assertThat(refused[0]).isPositive();
+        }
     }
 
     @Test

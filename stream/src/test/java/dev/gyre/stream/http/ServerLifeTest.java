@@ -3,6 +3,7 @@ package dev.gyre.stream.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -84,6 +85,7 @@ class ServerLifeTest {
     }
 
     @Test
+    @Slow
     void requestThatWaitsIsCutOffWhenTheServerIsClosed() throws Exception {
         try (var job = ServedJob.stuck(1, LONG)) {
             var waits = job.postLater("/snapshot");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.testing.SourceKit;
 import dev.gyre.testsupport.CapturedLog;
+import dev.gyre.testsupport.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -97,6 +98,7 @@ class TextFormsTest {
     }
 
     @Test
+    @Slow
     void longFilesOfAllFormsAreReadOnFromEachPosition() throws IOException {
         var lines = Collections.nCopies(3_000, "a line with ä and €");
         for (var end : List.of("\n", "\r", "\r\n")) {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Crashes the transactional sink before each of its file operations, and again before each operation of its recovery,
  * and checks that every record is written exactly once.
  */
+@Slow
 class TransactionalCrashTest {
     private static final int WORKERS = 2;
 
@@ -99,7 +100,6 @@ class TransactionalCrashTest {
     }
 
     @Test
-    @Slow
     void everyRecordIsShownOnceWhereverTheProcessEnds() throws IOException {
         assertThat(enumerate(false)).isGreaterThan(200);
     }

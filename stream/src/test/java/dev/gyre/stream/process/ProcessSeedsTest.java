@@ -180,9 +180,9 @@ class ProcessSeedsTest {
                 assertThat(all.stream().sorted(BY_ID).toList()).isEqualTo(events);
             });
         });
-if (Seeds.checksCoverage()) {
-assertThat(diverted).hasPositiveValue();
-}
+        if (Seeds.checksCoverage()) {
+            assertThat(diverted).hasPositiveValue();
+        }
     }
 
     /** Emits each record with the name of its input. */

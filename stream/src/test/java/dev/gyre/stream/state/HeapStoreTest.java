@@ -118,9 +118,9 @@ class HeapStoreTest {
                 }
             }
         });
-if (Seeds.checksCoverage()) {
-assertThat(increments).hasPositiveValue();
-}
+        if (Seeds.checksCoverage()) {
+            assertThat(increments).hasPositiveValue();
+        }
     }
 
     private static void transfer(@Nullable Consumer<ValueWriter> section, OrderedStore to) {

@@ -73,6 +73,7 @@ class JobKitTest {
     }
 
     @Test
+    @Slow
     void outputThatDependsOnArrivalPassesOnlyThroughAView() {
         JobKit<Keyed<Long, Long>> runningTotals = kit(numbers -> numbers.keyBy("parity", number -> number % 2)
                 .fold("total", 0L, (total, number) -> total + number)
@@ -132,6 +133,7 @@ class JobKitTest {
     }
 
     @Test
+    @Slow
     void functionThatThrowsIsReportedWithItsLine() {
         assertThatThrownBy(kit(numbers -> numbers.map(number -> 1 / (number - 7)))::assertExactlyOnce)
                 .hasMessageContainingAll("did not complete without faults", "SUSPENDED", "(JobKitTest.java:");

@@ -232,6 +232,7 @@ class JobFrameCodecTest {
 
     /** The link's checksum rejects every bit flip. Without it, most would decode to different numbers. */
     @Test
+    @Slow
     void everyBitFlipIsRefusedInTheFrameOfTheLink() throws MalformedFrame {
         var link = new FrameCodec<>(codec, 1000);
         for (var payload : SENT) {
@@ -256,6 +257,7 @@ class JobFrameCodecTest {
     }
 
     @Test
+    @Slow
     void everyBitFlipBehindARightChecksumIsRefusedOrAnotherFrame() {
         int frames = 0;
         int flips = 0;

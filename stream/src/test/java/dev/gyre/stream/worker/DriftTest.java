@@ -10,6 +10,7 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.Windows;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -129,6 +130,7 @@ class DriftTest {
     }
 
     @Test
+    @Slow
     void partitionsStayTogether() {
         SHAPES.forEach((name, shape) -> {
             var held = job(Duration.ofNanos(BOUND), shape);

@@ -337,6 +337,7 @@ class TurnTest {
     }
 
     @Test
+    @Slow
     void recordsGetAsMuchTimeAsASnapshotOfLargeGroups() {
         begin(Job.named(
                 "turns",
@@ -370,6 +371,7 @@ class TurnTest {
      */
     @ParameterizedTest
     @CsvSource({"20,1", "20,1000000", "1,1", "1,1000000"})
+    @Slow
     void barrierWaitsForAMomentHoweverLongARecordTakes(long millisARecord, long keys) {
         nanosARecord = 1000;
         begin(1, keys);

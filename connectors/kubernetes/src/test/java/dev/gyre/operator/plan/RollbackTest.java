@@ -3,6 +3,7 @@ package dev.gyre.operator.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.operator.api.JobSpec;
+import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,6 +42,7 @@ class RollbackTest {
                 World.CRASHING,
                 BAD_CREDENTIALS
             })
+    @Slow
     void jobReturnsToItsOldSettingsByItselfAndThenTakesCorrectedOnes(String image) {
         for (int replicas : List.of(1, 2, 3, 4, 5)) {
             var world = new World(replicas);
