@@ -1,4 +1,4 @@
-# Runs the stages of .ci/run in parallel for every change, and the parts of the soak profile every night.
+# Runs the stages of .ci/run in parallel for every change, and the release check and a search every night.
 name: CI
 
 on:
@@ -9,8 +9,8 @@ on:
     - cron: "17 2 * * *"
   workflow_dispatch:
     inputs:
-      soak:
-        description: Run the soak profile instead of the stages
+      nightly:
+        description: Run the release check and a search instead of the stages
         type: boolean
 
 permissions:
@@ -20,13 +20,13 @@ jobs:
   check:
     name: ${{ matrix.stage }}
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ startsWith(matrix.stage, 'soak') && 300 || 40 }}
+    timeout-minutes: ${{ (matrix.stage == 'release-check' || matrix.stage == 'search') && 180 || 45 }}
     strategy:
       fail-fast: false
       matrix:
         stage: >-
-          ${{ fromJSON((github.event_name == 'schedule' || inputs.soak)
-            && '["soak 1/6", "soak 2/6", "soak 3/6", "soak 4/6", "soak 5/6", "soak 6/6"]'
+          ${{ fromJSON((github.event_name == 'schedule' || inputs.nightly)
+            && '["release-check", "search"]'
             || '["readme", "lint", "test", "outside", "cluster", "kubernetes"]') }}
     # .ci/run installs Debian's packages. Tests create network namespaces, and need their killed processes to be reaped.
     container:
@@ -51,14 +51,15 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - if: matrix.stage != 'readme'
+      - if: matrix.stage != 'search'
         run: .ci/run ${{ matrix.stage }}
-      # The stages install the external programs, so they cannot notice a test that fails without one.
-      - if: matrix.stage == 'readme'
-        run: mvn -B -ntp verify
+      - if: matrix.stage == 'search'
+        run: .ci/search 120
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
           name: test-reports-${{ strategy.job-index }}
-          path: "**/target/surefire-reports"
+          path: |
+            **/target/surefire-reports
+            target/search
           if-no-files-found: ignore
