@@ -81,6 +81,10 @@ class EmbeddedFlagsTest {
         "--listen, ignores --listen",
         "--node n0 --node n1, ignores --node",
         "--config production, ignores --config",
+        "--data-dir:data, are one argument",
+        "auth-tokens=a, resembles --auth-tokens",
+        "--auth-token-file a, resembles --auth-tokens",
+        "--initial-cluster-state existing, resembles --cluster-state",
         "--datadir data, resembles --data-dir",
         "--cluster-state existing, no Raft group",
         "--join, no Replica",
@@ -112,6 +116,23 @@ class EmbeddedFlagsTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> run(PLAIN, words(line)))
                 .withMessageContaining(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--auth-tokens a", "--auth-tokens:a", "--cluster-state existing"})
+    void criticalFlagInOneArgumentWithItsValueIsRefused(String argument) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> run(PLAIN, List.of(argument)))
+                .withMessageContaining("are one argument");
+    }
+
+    @Test
+    void misspeltCriticalSettingInAFileIsRefused() throws IOException {
+        var tokens = Files.createFile(folder.resolve("tokens"));
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> parserOfFile("auth-token=" + tokens + "\n"))
+                .withMessageContaining("did you mean auth-tokens");
     }
 
     @Test

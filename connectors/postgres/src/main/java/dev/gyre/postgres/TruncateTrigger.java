@@ -91,7 +91,8 @@ FROM pg_trigger JOIN pg_proc p ON p.oid = tgfoid WHERE tgrelid = ?::oid AND tgna
         } catch (SQLException e) {
             if (Sql.INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
                 throw capture.failure(
-                        "needs a trigger for truncations(), which this user may not create. Run as the table's owner:\n"
+                        "needs a trigger for truncations(), which this user may not create. That needs the privilege CREATE on the schema "
+                                + table.schema() + ". Run as the table's owner:\n"
                                 + statements + ";",
                         e);
             }

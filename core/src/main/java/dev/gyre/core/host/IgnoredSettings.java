@@ -51,7 +51,11 @@ final class IgnoredSettings {
         boolean hasPeers = environment.containsKey(HostFlag.PEERS.variable());
         for (int i = 0; i < arguments.size(); i++) {
             var argument = Argument.at(arguments, i);
-            if (!argument.isDashed() || own.contains(argument.name())) {
+            if (own.contains(argument.name())) {
+                continue;
+            }
+            if (!argument.isDashed()) {
+                checkMissingDashes(argument);
                 continue;
             }
             var flag = HostFlag.of(argument.name()).orElse(null);
@@ -71,11 +75,40 @@ final class IgnoredSettings {
         return warnings;
     }
 
+    private void checkMissingDashes(Argument argument) {
+        HostFlag.of("--" + argument.name())
+                .filter(flag ->
+                        isUnsetAndCritical(flag) && argument.attached().isPresent() && !own.contains(flag.flag()))
+                .ifPresent(flag -> warnOfResemblance(argument, flag));
+    }
+
+    private boolean isUnsetAndCritical(HostFlag flag) {
+        return isNetwork && flag.isCritical() && !given.contains(flag);
+    }
+
+    /** Reports a flag that shares its word with its value, as when both are one element of a list in YAML. */
+    private void reportJoinedValue(HostFlag flag) {
+        var problem = flag.flag() + " and its value are one argument. Separate them, or write " + flag.flag() + "=VALUE"
+                + advice(flag.flag());
+        if (isUnsetAndCritical(flag)) {
+            throw new IllegalArgumentException(problem);
+        }
+        warnings.add(problem);
+    }
+
     private void checkSpelling(Argument argument, List<String> arguments) {
+        var joined = HostFlag.of(argument.name().split("[\\s:]", 2)[0]);
+        if (joined.isPresent()) {
+            joined.filter(flag -> !own.contains(flag.flag())).ifPresent(this::reportJoinedValue);
+            return;
+        }
         for (var flag : HostFlag.values()) {
             int distance = Spelling.distance(argument.name(), flag.flag());
             boolean mayRefuse = isEmbedded ? flag.isCritical() : isNetwork || WITHOUT_NETWORK.contains(flag);
             boolean isLikely = Spelling.isSlip(argument.name(), flag.flag()) || flag == HostFlag.JOIN;
+            if (distance > 1 && isUnsetAndCritical(flag) && Spelling.includes(argument.name(), flag.key())) {
+                warnOfResemblance(argument, flag);
+            }
             if (distance > 1 || !(mayRefuse || isLikely)) {
                 continue;
             }
@@ -87,10 +120,14 @@ final class IgnoredSettings {
                         + "? If it is the service's own flag, add --service-flags=" + argument.name());
             }
             if (!isSet || distance == 0) {
-                warnings.add(argument.name() + " resembles " + flag.flag() + ", but is passed to the service"
-                        + advice(argument.name()));
+                warnOfResemblance(argument, flag);
             }
         }
+    }
+
+    private void warnOfResemblance(Argument argument, HostFlag flag) {
+        warnings.add(argument.name() + " resembles " + flag.flag() + ", but is passed to the service"
+                + advice(argument.name()));
     }
 
     static String advice(String name) {

@@ -327,7 +327,9 @@ public final class NodeConfig {
                 + " settings for security from --config. Correct the line" + advice);
         return entries.stream()
                 .filter(entry -> HostFlag.settings().stream()
-                        .anyMatch(flag -> flag.isCritical() && Spelling.distance(entry.key(), flag.key()) == 0))
+                        .anyMatch(flag -> flag.isCritical()
+                                && Spelling.distance(entry.key(), flag.key())
+                                        <= (flag.value().fits(entry.value()) ? 1 : 0)))
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Compares names of settings, ignoring case and punctuation, in order to recognize misspellings. */
 final class Spelling {
@@ -24,6 +25,11 @@ final class Spelling {
     /** Returns whether {@code word} is so close to {@code name} that it is unlikely to mean something else. */
     static boolean isSlip(String word, String name) {
         return distance(word, name) <= (letters(name).length() < LONG_NAME ? 0 : 1);
+    }
+
+    /** Returns whether {@code word} is {@code name} or its singular with further parts, as {@code --auth-token-file} is. */
+    static boolean includes(String word, String name) {
+        return Stream.of(name, name.replaceFirst("s$", "")).anyMatch(form -> (word + "-").contains("-" + form + "-"));
     }
 
     /** Returns the number of insertions, deletions, substitutions and swaps of neighbours between two names. */

@@ -264,7 +264,8 @@ public final class ReplicaNode {
                 member.admin().problems().forEach(problem -> problems.add("group " + name + ": " + problem));
                 if (member.leader().isEmpty()) {
                     problems.add("group " + name + ": " + node.nodeId()
-                            + " knows no leader. If this lasts, check that a majority of its members has added it");
+                            + " knows no leader. If this lasts, check that a majority of its members has added it."
+                            + " A new group may also wait until all nodes run");
                 }
             }
         });
