@@ -119,6 +119,7 @@ class ProcessRunTest {
     void nodesThatAreKilledAndPausedComeBackWithWhatTheirDisksHaveKept() {
         var arguments = new ArrayList<>(List.of("test", "-w", "broadcast", "--bin", JAVA, "--node-count", "3"));
         arguments.addAll(List.of("--time-limit", "4", "--rate", "50", "--final-wait", "5", "--seed", "3"));
+        arguments.addAll(List.of("--init-limit", "60")); // tests with gigabytes of state run beside this one
         arguments.addAll(List.of("--nemesis", "kill,pause,loss,duplicate,partition", "--nemesis-interval", "1", "--"));
         arguments.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp"));
         arguments.addAll(List.of(System.getProperty("java.class.path"), BroadcastNode.class.getName()));
