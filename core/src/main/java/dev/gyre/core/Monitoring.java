@@ -52,6 +52,16 @@ public interface Monitoring {
     /** Reports that {@code component} cannot serve. The node is not ready until the component calls {@link #ready}. */
     default void notReady(String component, String reason) {}
 
+    /**
+     * Reports that {@code component} cannot serve, for a reason whose code appears in the status, the probes and the
+     * metrics. The default implementation passes the text to {@link #notReady(String, String)}.
+     *
+     * @since 0.4.0
+     */
+    default void notReady(String component, Problem reason) {
+        notReady(component, reason.text());
+    }
+
     /** Reports that {@code component} can serve. */
     default void ready(String component) {}
 }

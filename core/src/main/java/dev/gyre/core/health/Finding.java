@@ -1,14 +1,28 @@
 package dev.gyre.core.health;
 
+import dev.gyre.core.Problem;
+
 /**
- * A problem of a node, which needs an operator's attention.
+ * A problem of a node, with its place and its consequence.
  *
  * @param component the part of the node that has it, such as {@code disk}
- * @param text what is wrong, and what to do
  */
-public record Finding(String component, Severity severity, String text) {
+public record Finding(String component, Severity severity, Problem problem) {
+    public String code() {
+        return problem.code();
+    }
+
+    public String text() {
+        return problem.text();
+    }
+
+    /** Returns the problem with the component in front of its text. */
+    public Problem qualified() {
+        return new Problem(code(), component + ": " + text());
+    }
+
     @Override
     public String toString() {
-        return component + ": " + text;
+        return qualified().toString();
     }
 }

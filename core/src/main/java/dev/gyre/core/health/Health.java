@@ -1,6 +1,7 @@
 package dev.gyre.core.health;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ public final class Health implements HealthSource {
     private final long stallTimeoutNanos;
     private final Section host;
     private final Map<String, Section> groups = new ConcurrentSkipListMap<>();
-    private final Map<String, String> reasons = new ConcurrentSkipListMap<>();
+    private final Map<String, Finding> reasons = new ConcurrentSkipListMap<>();
 
     /** @param clockNanos a monotonic clock that any thread may read */
     public Health(LongSupplier clockNanos, Duration stallTimeout) {
@@ -77,8 +78,8 @@ public final class Health implements HealthSource {
     }
 
     @Override
-    public void notReady(String component, String reason) {
-        reasons.put(component, reason);
+    public void notReady(String component, Problem reason) {
+        reasons.put(component, new Finding(component, Severity.NOT_READY, reason));
     }
 
     @Override
@@ -94,11 +95,9 @@ public final class Health implements HealthSource {
                 .toList();
     }
 
-    /** Returns {@code "component: reason"} for everything that keeps the node from serving. */
-    public List<String> notReadyReasons() {
-        return Stream.concat(
-                        findings(Severity.NOT_READY).stream().map(Finding::toString),
-                        reasons.entrySet().stream().map(entry -> entry.getKey() + ": " + entry.getValue()))
+    /** Returns everything that keeps the node from serving. */
+    public List<Finding> notReadyReasons() {
+        return Stream.concat(findings(Severity.NOT_READY).stream(), reasons.values().stream())
                 .toList();
     }
 

@@ -80,6 +80,6 @@ public final class Watch {
                 : Optional.of(new Finding(
                         component,
                         part.severityAfter(nanos, stallTimeoutNanos),
-                        description.apply(TimeUnit.NANOSECONDS.toSeconds(nanos))));
+                        part.stall().problem(description.apply(TimeUnit.NANOSECONDS.toSeconds(nanos)))));
     }
 }

@@ -6,6 +6,7 @@ import dev.gyre.core.Internal;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Monitoring;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.ServiceFactory;
@@ -405,7 +406,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         }
 
         @Override
-        public void notReady(String component, String reason) {
+        public void notReady(String component, Problem reason) {
             health.notReady(component, reason);
         }
 

@@ -2,6 +2,7 @@ package dev.gyre.core.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.NodeProblem;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -22,7 +23,7 @@ class HealthTest {
         advanceTo(4);
         assertThat(health.findings(Severity.WARNING)).isEmpty();
         advanceTo(5);
-        assertThat(health.notReadyReasons()).singleElement().asString().startsWith("disk: the disk of n0");
+        assertThat(health.notReadyReasons()).map(Finding::code).containsExactly("disk-stalled");
         advanceTo(119);
         assertThat(health.findings(Severity.NOT_LIVE)).isEmpty();
         advanceTo(120);
@@ -41,7 +42,7 @@ class HealthTest {
         advanceTo(1000);
 
         assertThat(health.findings(Severity.NOT_LIVE)).isEmpty();
-        assertThat(health.notReadyReasons()).containsExactly("g: stuck");
+        assertThat(health.notReadyReasons()).map(Finding::qualified).containsExactly(NodeProblem.APPLY_STALLED.problem("g: stuck"));
         assertThat(health.findings(Severity.WARNING)).hasSize(2);
 
         health.removeGroup("g", group);
@@ -57,6 +58,6 @@ class HealthTest {
             assertThat(health.notReadyReasons()).isEmpty();
         }
         advanceTo(64);
-        assertThat(health.notReadyReasons()).containsExactly("g: 10 s");
+        assertThat(health.notReadyReasons()).map(Finding::problem).containsExactly(NodeProblem.COMMIT_STALLED.problem("10 s"));
     }
 }

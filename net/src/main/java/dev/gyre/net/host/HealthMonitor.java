@@ -1,5 +1,7 @@
 package dev.gyre.net.host;
 
+import dev.gyre.core.NodeProblem;
+import dev.gyre.core.Problem;
 import dev.gyre.core.health.Finding;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.health.Part;
@@ -36,7 +38,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
     private final String nodeId;
     private final Health health;
     private final Supplier<Optional<X509Certificate>> certificates;
-    private final Supplier<Optional<String>> transition;
+    private final Supplier<Optional<Problem>> transition;
     private final Watch folderWatch;
     private final Thread thread;
     private volatile @Nullable DirectoryStorage storage;
@@ -50,7 +52,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
             String nodeId,
             Health health,
             Supplier<Optional<X509Certificate>> certificates,
-            Supplier<Optional<String>> transition) {
+            Supplier<Optional<Problem>> transition) {
         this.nodeId = nodeId;
         this.health = health;
         this.certificates = certificates;
@@ -79,12 +81,12 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
         return Optional.ofNullable(storage).flatMap(DirectoryStorage::checkFiles);
     }
 
-    List<String> notReadyReasons() {
-        return transition.get().map(List::of).orElseGet(health::notReadyReasons);
+    List<Problem> notReadyReasons() {
+        return transition.get().map(List::of).orElseGet(() -> health.notReadyReasons().stream().map(Finding::qualified).toList());
     }
 
-    List<String> findings(Severity least) {
-        return health.findings(least).stream().map(Finding::toString).toList();
+    List<Problem> findings(Severity least) {
+        return health.findings(least).stream().map(Finding::qualified).toList();
     }
 
     private void run() {
@@ -105,7 +107,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
         } catch (RuntimeException e) {
             log.debug("{}: the health check has failed", nodeId, e);
             var text = "the files and the certificate of " + nodeId + " cannot be checked: " + e;
-            return List.of(new Finding("health check", Severity.WARNING, text));
+            return List.of(new Finding("health check", Severity.WARNING, NodeProblem.HEALTH_CHECK_FAILED.problem(text)));
         }
     }
 
@@ -113,7 +115,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
         var findings = new ArrayList<Finding>();
         folderWatch.begin();
         try {
-            checkFiles().ifPresent(loss -> findings.add(new Finding("files", Severity.NOT_READY, loss)));
+            checkFiles().ifPresent(loss -> findings.add(new Finding("files", Severity.NOT_READY, NodeProblem.FILES_LOST.problem(loss))));
         } finally {
             folderWatch.end();
         }
@@ -133,7 +135,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
         for (var finding : health.host().findings()) {
             logged.put(finding.component(), finding.severity());
             if (before.remove(finding.component()) != finding.severity()) {
-                log.warn("{}: {}", nodeId, finding.text());
+                log.warn("{}: {}", nodeId, finding.problem());
             }
         }
         before.keySet().forEach(component -> log.info("{}: the problem with the {} has ended", nodeId, component));

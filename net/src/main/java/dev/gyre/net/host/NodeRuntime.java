@@ -2,7 +2,9 @@ package dev.gyre.net.host;
 
 import dev.gyre.core.EventSender;
 import dev.gyre.core.MemoryStorage;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
@@ -128,12 +130,12 @@ public final class NodeRuntime<M, S> {
         healthMonitor.bindTo(registry);
     }
 
-    private Optional<String> transition() {
+    private Optional<Problem> transition() {
         if (!started.isDone()) {
-            return Optional.of("the node is starting");
+            return Optional.of(NodeProblem.NODE_STARTING.problem("the node is starting"));
         }
         return queue.isStopping() || network.inbox().isClosed()
-                ? Optional.of("the node is shutting down")
+                ? Optional.of(NodeProblem.NODE_STOPPING.problem("the node is shutting down"))
                 : Optional.empty();
     }
 

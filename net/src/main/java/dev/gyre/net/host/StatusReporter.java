@@ -1,6 +1,7 @@
 package dev.gyre.net.host;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.Problem;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.health.Severity;
 import dev.gyre.net.http.NodeReport;
@@ -26,12 +27,12 @@ final class StatusReporter implements NodeReport {
     }
 
     @Override
-    public List<String> notReadyReasons() {
+    public List<Problem> notReadyReasons() {
         return monitor.notReadyReasons();
     }
 
     @Override
-    public List<String> notLiveReasons() {
+    public List<Problem> notLiveReasons() {
         return monitor.findings(Severity.NOT_LIVE);
     }
 
@@ -40,8 +41,9 @@ final class StatusReporter implements NodeReport {
         ObjectNode status = Json.MAPPER.valueToTree(network.status());
         var reasons = notReadyReasons();
         status.put("isReady", reasons.isEmpty());
-        reasons.forEach(status.putArray("notReady")::add);
-        monitor.findings(Severity.WARNING).forEach(status.putArray("problems")::add);
+        reasons.stream().map(Problem::text).forEach(status.putArray("notReady")::add);
+        var problems = monitor.findings(Severity.WARNING);
+        problems.stream().map(Problem::text).forEach(status.putArray("problems")::add);
         network.warnings().forEach(status.putArray("warnings")::add);
         return status.put("authenticatesClients", network.security().authenticatesClients())
                 .put("maxConnections", network.maxClients())

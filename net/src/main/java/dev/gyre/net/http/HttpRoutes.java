@@ -3,6 +3,7 @@ package dev.gyre.net.http;
 import dev.gyre.core.Authorizer;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Principal;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Role;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.page.LivePage;
@@ -132,10 +133,11 @@ final class HttpRoutes {
         return new HttpReply(200, "text/plain; version=0.0.4; charset=utf-8", report.metrics(), Map.of());
     }
 
-    private static HttpReply health(List<String> reasons) {
+    private static HttpReply health(List<Problem> reasons) {
         var body = Json.MAPPER.createObjectNode().put("status", reasons.isEmpty() ? "up" : "down");
         if (!reasons.isEmpty()) {
-            reasons.forEach(body.putArray("reasons")::add);
+            reasons.stream().map(Problem::text).forEach(body.putArray("reasons")::add);
+            body.set("findings", Json.MAPPER.valueToTree(reasons));
         }
         return HttpReply.json(reasons.isEmpty() ? 200 : 503, body.toString());
     }

@@ -1,5 +1,6 @@
 package dev.gyre.net.http;
 
+import dev.gyre.core.Problem;
 import java.util.List;
 
 /**
@@ -8,10 +9,10 @@ import java.util.List;
  */
 public interface NodeReport {
     /** Returns why the node is not ready; the list is empty if it is. */
-    List<String> notReadyReasons();
+    List<Problem> notReadyReasons();
 
     /** Returns why the node should be restarted; the list is empty if it should not. */
-    List<String> notLiveReasons();
+    List<Problem> notLiveReasons();
 
     /** Returns the status as JSON. */
     String status();

@@ -1,6 +1,7 @@
 package dev.gyre.net.metrics;
 
 import dev.gyre.core.Monitoring;
+import dev.gyre.core.Problem;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.health.HealthSource;
 import dev.gyre.core.health.Part;
@@ -186,7 +187,7 @@ public final class NodeMonitor implements HealthSource, MeterBinder {
     }
 
     @Override
-    public void notReady(String component, String reason) {
+    public void notReady(String component, Problem reason) {
         health.notReady(component, reason);
     }
 
@@ -241,6 +242,11 @@ public final class NodeMonitor implements HealthSource, MeterBinder {
 
         @Override
         public void notReady(String component, String reason) {
+            NodeMonitor.this.notReady(component, reason);
+        }
+
+        @Override
+        public void notReady(String component, Problem reason) {
             NodeMonitor.this.notReady(component, reason);
         }
 

@@ -29,7 +29,7 @@ class HealthMonitorTest {
             assertThat(monitor.findings(Severity.WARNING))
                     .singleElement()
                     .asString()
-                    .contains("the key store is closed");
+                    .contains("[health-check-failed]", "the key store is closed");
             assertThat(monitor.notReadyReasons()).isEmpty();
 
             isBroken.set(false);

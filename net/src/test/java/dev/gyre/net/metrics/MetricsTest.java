@@ -4,6 +4,8 @@ import static dev.gyre.net.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Monitoring;
+import dev.gyre.core.Problem;
+import dev.gyre.core.health.Finding;
 import dev.gyre.core.health.Health;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
@@ -153,8 +155,8 @@ class MetricsTest {
     @Test
     void nodeIsReadyWhenEveryComponentIs() {
         monitor.notReady("b", "no leader");
-        monitor.notReady("a", "catching up");
-        assertThat(monitor.health().notReadyReasons()).containsExactly("a: catching up", "b: no leader");
+        monitor.notReady("a", new Problem("behind", "catching up"));
+        assertThat(monitor.health().notReadyReasons()).map(Finding::toString).containsExactly("a: catching up [behind]", "b: no leader [unclassified]");
 
         monitor.ready("a");
         monitor.ready("b");
@@ -167,7 +169,7 @@ class MetricsTest {
         var orders = monitoring.counter("orders", "Orders that were accepted.", "shop");
         orders.accept(1);
         monitoring.notReady("catalog", "it is still loading");
-        assertThat(monitor.health().notReadyReasons()).containsExactly("catalog: it is still loading");
+        assertThat(monitor.health().notReadyReasons()).map(Finding::component).containsExactly("catalog");
         monitoring.ready("catalog");
 
         assertThat(scrape()).contains("gyre_orders_total{node=\"n0\",of=\"shop\"} 1");

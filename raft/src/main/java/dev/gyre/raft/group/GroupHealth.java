@@ -1,5 +1,6 @@
 package dev.gyre.raft.group;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.health.Finding;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.health.Part;
@@ -140,7 +141,7 @@ final class GroupHealth {
         if (isUrgent || nowNanos - nextPublishNanos >= 0) {
             nextPublishNanos = nowNanos + PUBLISH_INTERVAL_NANOS;
             section.report(Stream.concat(groupProblems.get().stream(), serviceProblems.get().stream())
-                    .map(problem -> new Finding(component, Severity.WARNING, problem))
+                    .map(problem -> new Finding(component, Severity.WARNING, Problem.unclassified(problem)))
                     .toList());
         }
     }

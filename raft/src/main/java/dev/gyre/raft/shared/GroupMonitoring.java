@@ -1,6 +1,7 @@
 package dev.gyre.raft.shared;
 
 import dev.gyre.core.Monitoring;
+import dev.gyre.core.Problem;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.DoubleConsumer;
@@ -54,6 +55,11 @@ final class GroupMonitoring implements Monitoring {
 
     @Override
     public void notReady(String component, String reason) {
+        notReady(component, Problem.unclassified(reason));
+    }
+
+    @Override
+    public void notReady(String component, Problem reason) {
         components.add(component);
         all.notReady(component, reason);
     }

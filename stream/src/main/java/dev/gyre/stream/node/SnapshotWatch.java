@@ -1,5 +1,6 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.health.Finding;
 import dev.gyre.core.health.Section;
 import dev.gyre.core.health.Severity;
@@ -74,7 +75,7 @@ final class SnapshotWatch {
         if (!overdue.equals(notice)) {
             notice = overdue;
             health.report(overdue.stream()
-                    .map(text -> new Finding("snapshots", Severity.WARNING, text))
+                    .map(text -> new Finding("snapshots", Severity.WARNING, Problem.unclassified(text)))
                     .toList());
         }
 

@@ -6,6 +6,7 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.mockingDetails;
 import static org.mockito.Mockito.verifyNoInteractions;
 
+import dev.gyre.core.health.Finding;
 import dev.gyre.core.health.Health;
 import java.time.Duration;
 import java.util.List;
@@ -71,7 +72,7 @@ class WatchdogTest {
     void blockedTurnShowsInTheHealthUntilItEnds() {
         watchdog.resume();
         await().atMost(TIMEOUT).until(() -> !health.notReadyReasons().isEmpty());
-        assertThat(health.notReadyReasons()).singleElement().asString().startsWith("thread: the thread of n1");
+        assertThat(health.notReadyReasons()).map(Finding::code).containsExactly("thread-stalled");
 
         watchdog.suspend();
         await().atMost(TIMEOUT).until(() -> health.notReadyReasons().isEmpty());

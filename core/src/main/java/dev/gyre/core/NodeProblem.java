@@ -1,0 +1,44 @@
+package dev.gyre.core;
+
+/**
+ * The codes of the problems that a node's host reports, whatever service the node runs. Later releases may add codes.
+ *
+ * @since 0.4.0
+ */
+public enum NodeProblem implements ProblemCode {
+    /** The node has not started its service yet. */
+    NODE_STARTING,
+
+    /** The node is shutting down. */
+    NODE_STOPPING,
+
+    /** One step on the node's thread has taken longer than the stall timeout. */
+    THREAD_STALLED,
+
+    /** The node's disk has not answered within the stall timeout. */
+    DISK_STALLED,
+
+    /** The entries of a log are not committed before their requests time out. */
+    COMMIT_STALLED,
+
+    /** A state machine does not apply the committed entries. */
+    APPLY_STALLED,
+
+    /** The snapshot that would shorten a log has not been written. */
+    LOG_SNAPSHOT_STALLED,
+
+    /** A file has vanished from the node's folder. */
+    FILES_LOST,
+
+    /** The node's certificate expires soon. */
+    CERTIFICATE_EXPIRING,
+
+    /** The node's certificate has expired. */
+    CERTIFICATE_EXPIRED,
+
+    /** The node's certificate is not valid yet. */
+    CERTIFICATE_NOT_YET_VALID,
+
+    /** The node's files or its certificate cannot be checked. */
+    HEALTH_CHECK_FAILED
+}
