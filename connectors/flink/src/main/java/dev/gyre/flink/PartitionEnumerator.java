@@ -134,7 +134,7 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     }
 
     private void logWarnings() {
-        warnings.update(WarningLog.ofSource(name, source.sourceWarnings()), System.nanoTime());
+        warnings.update(WarningLog.ofSource(name, source.sourceFindings()), System.nanoTime());
     }
 
     private void found(@Nullable List<String> partitions, @Nullable Throwable failure) {

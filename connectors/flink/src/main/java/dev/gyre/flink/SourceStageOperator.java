@@ -120,7 +120,7 @@ final class SourceStageOperator extends StageOperator<HostedSourceStage>
     List<String> sampleSource() {
         var sample = stage().sample();
         onSample.accept(sample);
-        return WarningLog.ofSource(stage().plan().root().name(), sample.warnings());
+        return WarningLog.ofSource(stage().plan().root().name(), sample.findings());
     }
 
     @Override

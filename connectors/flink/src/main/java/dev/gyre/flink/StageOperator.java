@@ -1,5 +1,6 @@
 package dev.gyre.flink;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
@@ -299,7 +300,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     /** Logs the stage's warnings, and notices sinks that have failed in the background. */
     private void monitor() {
         boolean unused = stage().haveSinksCommitted();
-        var current = new ArrayList<>(stage().notices());
+        var current = new ArrayList<>(stage().findings().stream().map(Problem::toString).toList());
         current.addAll(sampleSource());
         stage().sinkWith(PendingOutput.FULL)
                 .ifPresent(sink -> current.add("sink \"" + sink + "\" is full, and the job reads nothing until the next"

@@ -1,5 +1,6 @@
 package dev.gyre.flink;
 
+import dev.gyre.core.Problem;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -31,9 +32,9 @@ final class WarningLog {
     }
 
     /** Returns the warnings of a source, each preceded by its name. */
-    static List<String> ofSource(String source, List<String> warnings) {
+    static List<String> ofSource(String source, List<Problem> warnings) {
         return warnings.stream()
-                .map(text -> "source \"" + source + "\": " + text)
+                .map(warning -> "source \"" + source + "\": " + warning)
                 .toList();
     }
 

@@ -1,5 +1,7 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,7 +24,7 @@ final class ColumnWarnings {
     private boolean hasNulls;
     private long lastMaximum = Long.MAX_VALUE;
     /** A warning about an event, which stays when the column looks right again. */
-    private Optional<String> lasting = Optional.empty();
+    private Optional<Problem> lasting = Optional.empty();
 
     ColumnWarnings(ScanSettings<?> scan, OptionalLong tableId) {
         this.scan = scan;
@@ -36,21 +38,21 @@ final class ColumnWarnings {
      * @param greatest the greatest value that the source is going to read
      * @param reached a place that the partition has passed
      */
-    List<String> after(
+    List<Problem> after(
             OrderColumn column, OptionalLong tableId, OptionalLong maximum, OptionalLong greatest, Cursor reached) {
         var position = reached.equals(scan.start) ? OptionalLong.empty() : reached.through();
         if (position.isPresent() && lasting.isEmpty()) {
-            lasting = event(column, tableId, maximum.orElse(Long.MIN_VALUE), position.getAsLong());
+            lasting = event(column, tableId, maximum.orElse(Long.MIN_VALUE), position.getAsLong()).map(OperatorProblem.TABLE_REFILLED::problem);
         }
         lastTableId = tableId;
         lastMaximum = maximum.orElse(Long.MIN_VALUE);
 
-        var warnings = new ArrayList<String>();
+        var warnings = new ArrayList<Problem>();
         lasting.ifPresent(warnings::add);
         if (hasNulls) {
             warnings.add(
-                    scan.relation + " has rows whose column \"" + scan.column
-                            + "\" is null, which are not read. Use another column, or give them a value with JdbcSource.ofQuery and COALESCE");
+                    OperatorProblem.ORDER_COLUMN_NULL.problem(scan.relation + " has rows whose column \"" + scan.column
+                            + "\" is null, which are not read. Use another column, or give them a value with JdbcSource.ofQuery and COALESCE"));
         }
         if (maximum.isPresent()) {
             condition(column, maximum.getAsLong(), greatest.orElse(Long.MIN_VALUE), position.orElse(Long.MIN_VALUE))
@@ -70,29 +72,29 @@ final class ColumnWarnings {
         return Optional.empty();
     }
 
-    private Optional<String> condition(OrderColumn column, long maximum, long greatest, long position) {
+    private Optional<Problem> condition(OrderColumn column, long maximum, long greatest, long position) {
         var type = column.type();
         var now = Instant.now();
         long usual = scan.greatestPlausible(type, now.plus(USUAL_SKEW));
         long farthest = Math.max(position, greatest);
         if (position > maximum) {
-            return Optional.of(scan.relation + " has been read up to " + column.show(position) + ", but its greatest"
+            return Optional.of(OperatorProblem.POSITION_BEYOND_TABLE.problem(scan.relation + " has been read up to " + column.show(position) + ", but its greatest"
                     + " value is " + type.format(maximum)
                     + ". New rows up to that position are skipped. That is harmless"
                     + " if the newest rows were deleted. If the table was refilled or a value corrected, "
-                    + START_AGAIN);
+                    + START_AGAIN));
         } else if (farthest > usual) {
-            return Optional.of(scan.relation + " is read up to " + column.show(farthest) + ", so rows that are added"
+            return Optional.of(OperatorProblem.POSITION_TOO_FAR_AHEAD.problem(scan.relation + " is read up to " + column.show(farthest) + ", so rows that are added"
                     + " with lower values are skipped, also by a later run. To read them, correct that row, "
-                    + START_AGAIN);
+                    + START_AGAIN));
         } else if (maximum > usual) {
-            return Optional.of(scan.relation + " has a row with " + column.show(maximum) + ", which is ahead of the"
-                    + " clock. Such rows are not read before their time. Correct the row, or raise maxAhead");
+            return Optional.of(OperatorProblem.ROW_AHEAD_OF_CLOCK.problem(scan.relation + " has a row with " + column.show(maximum) + ", which is ahead of the"
+                    + " clock. Such rows are not read before their time. Correct the row, or raise maxAhead"));
         } else if (type == ColumnType.DATE && scan.following.isEmpty() && type.reusedForNanos(greatest, now) > 0) {
             return Optional.of(
-                    scan.relation + " is read up to " + column.show(greatest) + ", and a later run skips rows"
+                    OperatorProblem.DATE_STILL_OPEN.problem(scan.relation + " is read up to " + column.show(greatest) + ", and a later run skips rows"
                             + " that are still added with this date. Use a finer column, or select only past days with"
-                            + " JdbcSource.ofQuery");
+                            + " JdbcSource.ofQuery"));
         }
         return Optional.empty();
     }

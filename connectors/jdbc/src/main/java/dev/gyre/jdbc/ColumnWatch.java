@@ -1,7 +1,9 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.core.Problem;
 import dev.gyre.jdbc.ColumnType.Unit;
 import dev.gyre.jdbc.Select.Condition;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -42,7 +44,7 @@ final class ColumnWatch {
      * @param column empty while the type is unknown
      * @param greatest the greatest value that the source is going to read, if there is one
      */
-    record Sample(Optional<OrderColumn> column, OptionalLong tableId, OptionalLong greatest, List<String> warnings) {}
+    record Sample(Optional<OrderColumn> column, OptionalLong tableId, OptionalLong greatest, List<Problem> warnings) {}
 
     ColumnWatch(ScanSettings<?> scan, ScanPosition opened) {
         this.scan = scan;
@@ -64,9 +66,9 @@ final class ColumnWatch {
     }
 
     /** Returns the current warnings, on any thread. */
-    List<String> warnings() {
+    List<Problem> warnings() {
         var all = new ArrayList<>(latest.map(Sample::warnings).orElse(List.of()));
-        writers.warning().ifPresent(text -> all.add(scan.relation + text));
+        writers.warning().ifPresent(text -> all.add(OperatorProblem.SOURCE_AWAITS_TRANSACTIONS.problem(scan.relation + text)));
         return all;
     }
 

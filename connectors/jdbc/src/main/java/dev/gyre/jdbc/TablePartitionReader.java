@@ -1,6 +1,8 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
@@ -169,11 +171,16 @@ final class TablePartitionReader<T> implements Source.Partition<T> {
 
     @Override
     public List<String> partitionWarnings() {
+        return partitionFindings().stream().map(Problem::text).toList();
+    }
+
+    @Override
+    public List<Problem> partitionFindings() {
         var warnings = new ArrayList<>(watch.warnings());
         if (isOverdue()) {
-            warnings.add(scan.relation + " has not answered a query for "
+            warnings.add(OperatorProblem.SOURCE_QUERY_SLOW.problem(scan.relation + " has not answered a query for "
                     + Duration.ofNanos(System.nanoTime() - fetchingSinceNanos).toSeconds() + " s. Check the connection,"
-                    + " the locks on the table, and that column \"" + scan.column + "\" has an index");
+                    + " the locks on the table, and that column \"" + scan.column + "\" has an index"));
         }
         return warnings;
     }

@@ -2,6 +2,7 @@ package dev.gyre.jdbc;
 
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.api.SinkNotice;
 import dev.gyre.stream.writeahead.RefusalHandler;
 import dev.gyre.stream.writeahead.RefusedRecord;
@@ -160,7 +161,12 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
 
     @Override
     public Optional<SinkNotice> statusNotice() {
-        return refusals.notice();
+        return statusFinding().map(SinkFinding::toNotice);
+    }
+
+    @Override
+    public Optional<SinkFinding> statusFinding() {
+        return refusals.finding();
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.gyre.kafka;
 
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.api.SinkNotice;
 import dev.gyre.stream.connector.BackgroundThread;
 import dev.gyre.stream.writeahead.RefusalHandler;
@@ -109,7 +110,12 @@ final class AtLeastOnceWriter<T> implements Sink.Writer<T> {
 
     @Override
     public Optional<SinkNotice> statusNotice() {
-        return refusals.notice();
+        return statusFinding().map(SinkFinding::toNotice);
+    }
+
+    @Override
+    public Optional<SinkFinding> statusFinding() {
+        return refusals.finding();
     }
 
     @Override

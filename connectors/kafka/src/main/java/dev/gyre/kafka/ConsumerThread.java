@@ -1,5 +1,7 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.connector.BackgroundThread;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +63,7 @@ final class ConsumerThread implements BackgroundThread.Task {
     private volatile @Nullable Consumer<byte[], byte[]> polling;
     private volatile @Nullable BackgroundThread thread;
     private volatile boolean hasParked;
-    private volatile Optional<String> commitWarning = Optional.empty();
+    private volatile Optional<Problem> commitWarning = Optional.empty();
 
     /** The number of the worker's polls. Only the worker writes this field and the next. */
     private volatile long polls;
@@ -116,7 +118,7 @@ final class ConsumerThread implements BackgroundThread.Task {
     }
 
     /** Returns why the last commit has failed, if it has. */
-    Optional<String> commitWarning() {
+    Optional<Problem> commitWarning() {
         return commitWarning;
     }
 
@@ -189,8 +191,8 @@ final class ConsumerThread implements BackgroundThread.Task {
 
     private void noteCommit(@Nullable Exception failure) {
         commitWarning = Optional.ofNullable(failure)
-                .map(cause -> "offsets are not committed to the consumer group, so tools show a wrong lag: "
-                        + KafkaErrors.reason(cause));
+                .map(cause -> OperatorProblem.OFFSET_COMMIT_FAILED.problem("offsets are not committed to the consumer group, so tools show a wrong lag: "
+                        + KafkaErrors.reason(cause)));
     }
 
     /** Assigns the partitions that are wanted. The consumer discards what it has fetched for the others. */

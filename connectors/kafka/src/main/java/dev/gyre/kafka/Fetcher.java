@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.connector.BackgroundThread;
 import dev.gyre.stream.connector.ReadAhead;
 import java.util.Map;
@@ -56,7 +57,7 @@ final class Fetcher {
         consumer.commit(partition, offset);
     }
 
-    Optional<String> commitWarning() {
+    Optional<Problem> commitWarning() {
         return consumer.commitWarning();
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.connector.ReadAhead;
 import java.time.Duration;
@@ -333,6 +334,11 @@ public final class KafkaSource<T> implements Source<T> {
 
     @Override
     public List<String> sourceWarnings() {
+        return sourceFindings().stream().map(Problem::text).toList();
+    }
+
+    @Override
+    public List<Problem> sourceFindings() {
         return lister.warnings();
     }
 

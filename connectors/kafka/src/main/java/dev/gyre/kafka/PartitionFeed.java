@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.connector.ReadAhead;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
@@ -25,7 +26,7 @@ final class PartitionFeed {
     private volatile long endOffset = -1;
     private volatile long answeredNanos = System.nanoTime();
     private volatile int misses;
-    private volatile Optional<String> warning = Optional.empty();
+    private volatile Optional<Problem> warning = Optional.empty();
     private volatile long lastPoll;
 
     PartitionFeed(TopicPartition partition, ReadRequest request, ReadAhead.Queue<FetchedBatch> queue) {
@@ -118,12 +119,12 @@ final class PartitionFeed {
         return misses == MISSES_UNTIL_GONE;
     }
 
-    Optional<String> warning() {
+    Optional<Problem> warning() {
         return warning;
     }
 
-    void warn(String text) {
-        warning = Optional.of(text);
+    void warn(Problem problem) {
+        warning = Optional.of(problem);
     }
 
     /** Returns the number that {@link ConsumerThread#polled} gave to the worker's last poll of this partition. */

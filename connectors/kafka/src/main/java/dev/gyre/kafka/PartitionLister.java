@@ -1,5 +1,7 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +24,7 @@ final class PartitionLister {
 
     private @Nullable List<String> known;
     private @Nullable CompletableFuture<List<TopicPartition>> pending;
-    private volatile List<String> warnings = List.of();
+    private volatile List<Problem> warnings = List.of();
     private volatile Optional<Ends> endsAtStart = Optional.empty();
 
     /** Whether partitions start at their latest offsets, and no committed snapshot has those yet. */
@@ -125,12 +127,12 @@ final class PartitionLister {
                 throw failure(e);
             }
             warnings = List.of(
-                    "new partitions are not found, because " + failure(e).getMessage());
+                    OperatorProblem.PARTITION_LISTING_FAILED.problem("new partitions are not found, because " + failure(e).getMessage()));
         }
         return known;
     }
 
-    List<String> warnings() {
+    List<Problem> warnings() {
         return warnings;
     }
 

@@ -1,7 +1,9 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Polled;
@@ -43,7 +45,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     private final Runnable onSavedOrClosed;
 
     /** Why the deserializer cannot read the next record at the moment. */
-    private Optional<String> outage = Optional.empty();
+    private Optional<Problem> outage = Optional.empty();
 
     private @Nullable FetchedBatch batch;
     private List<ConsumerRecord<byte[], byte[]>> records = List.of();
@@ -133,7 +135,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
         } catch (TransientFailure e) {
             taken--;
             outage = Optional.of(
-                    feed.partition() + " waits at offset " + record.offset() + ", because " + e.getMessage());
+                    OperatorProblem.DESERIALIZER_WAITING.problem(feed.partition() + " waits at offset " + record.offset() + ", because " + e.getMessage()));
             return false;
         } catch (Exception e) {
             reject(record, e, out);
@@ -195,14 +197,19 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
 
     @Override
     public List<String> partitionWarnings() {
-        var all = new ArrayList<String>();
+        return partitionFindings().stream().map(Problem::text).toList();
+    }
+
+    @Override
+    public List<Problem> partitionFindings() {
+        var all = new ArrayList<Problem>();
         if (feed.isGone()) {
-            all.add(feed.partition()
-                    + " does not exist. If its topic was deleted on purpose, take it out of the source");
+            all.add(OperatorProblem.PARTITION_GONE.problem(feed.partition()
+                    + " does not exist. If its topic was deleted on purpose, take it out of the source"));
         } else if (feed.silentNanos() > OVERDUE_NANOS) {
-            all.add("the leader of " + feed.partition() + " has not answered for "
+            all.add(OperatorProblem.PARTITION_UNREACHABLE.problem("the leader of " + feed.partition() + " has not answered for "
                     + Duration.ofNanos(feed.silentNanos()).toSeconds() + " s. Check the brokers at "
-                    + settings.properties().servers());
+                    + settings.properties().servers()));
         }
         outage.ifPresent(all::add);
         feed.warning().ifPresent(all::add);

@@ -1,7 +1,9 @@
 package dev.gyre.postgres;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
@@ -83,19 +85,24 @@ final class ChangeReader<T> implements Source.Partition<Change<T>> {
 
     @Override
     public List<String> partitionWarnings() {
+        return partitionFindings().stream().map(Problem::text).toList();
+    }
+
+    @Override
+    public List<Problem> partitionFindings() {
         var warnings = new ArrayList<>(feed.warnings);
         if (feed.status == ReadStatus.UNREACHABLE) {
-            warnings.add(feed.outage);
+            warnings.add(OperatorProblem.PARTITION_UNREACHABLE.problem(feed.outage));
         }
         if (Boolean.TRUE.equals(feed.hasFoundSlot)) {
-            warnings.add("loads " + capture + " from the start, although the slot " + capture.slot()
+            warnings.add(OperatorProblem.SLOT_ALREADY_EXISTED.problem("loads " + capture + " from the start, although the slot " + capture.slot()
                     + " existed. If an earlier run has lost its state, its output"
-                    + " keeps the rows that were deleted since, and must be emptied first");
+                    + " keeps the rows that were deleted since, and must be emptied first"));
         }
         if (feed.creatingSinceNanos.stream().anyMatch(since -> System.nanoTime() - since > NOTABLE_WAIT.toNanos())) {
             warnings.add(
-                    "the creation of the slot " + capture.slot()
-                            + " waits for the open transactions of the server to end. Find them by backend_xid in pg_stat_activity");
+                    OperatorProblem.SOURCE_AWAITS_TRANSACTIONS.problem("the creation of the slot " + capture.slot()
+                            + " waits for the open transactions of the server to end. Find them by backend_xid in pg_stat_activity"));
         }
         return warnings;
     }

@@ -1,5 +1,6 @@
 package dev.gyre.postgres;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.connector.ReadAhead;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ final class Feed<T> {
     volatile long endLsn;
 
     volatile ReadStatus status = ReadStatus.BEHIND;
-    volatile List<String> warnings = List.of();
+    volatile List<Problem> warnings = List.of();
 
     /** The reason for {@link ReadStatus#UNREACHABLE}. It is set before that status, and is valid while that lasts. */
     volatile String outage = "";

@@ -1,5 +1,6 @@
 package dev.gyre.examples.rescaling;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
@@ -54,6 +55,11 @@ record SlowedSource<T>(Source<T> source) implements Source<T> {
             @Override
             public List<String> partitionWarnings() {
                 return partition.partitionWarnings();
+            }
+
+            @Override
+            public List<Problem> partitionFindings() {
+                return partition.partitionFindings();
             }
 
             @Override

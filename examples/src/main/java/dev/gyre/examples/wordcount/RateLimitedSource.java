@@ -1,5 +1,6 @@
 package dev.gyre.examples.wordcount;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
@@ -73,6 +74,11 @@ final class RateLimitedSource<T> implements Source<T> {
             @Override
             public List<String> partitionWarnings() {
                 return partition.partitionWarnings();
+            }
+
+            @Override
+            public List<Problem> partitionFindings() {
+                return partition.partitionFindings();
             }
 
             @Override

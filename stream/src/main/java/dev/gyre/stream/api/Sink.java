@@ -1,5 +1,6 @@
 package dev.gyre.stream.api;
 
+import dev.gyre.core.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -218,6 +219,17 @@ public interface Sink<T> {
          */
         default Optional<SinkNotice> statusNotice() {
             return Optional.empty();
+        }
+
+        /**
+         * Returns the {@linkplain #statusNotice notice} of this writer with its code. The job calls only this method,
+         * so a writer needs to override only one of the two, and a wrapper must forward both. The default
+         * implementation gives the result of {@code statusNotice()} the code {@link Problem#UNCLASSIFIED}.
+         *
+         * @since 0.4.0
+         */
+        default Optional<SinkFinding> statusFinding() {
+            return statusNotice().map(notice -> new SinkFinding(notice.records(), Problem.unclassified(notice.text())));
         }
 
         /**

@@ -1,5 +1,6 @@
 package dev.gyre.stream.api;
 
+import dev.gyre.core.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ import java.util.Optional;
  *       asking for through {@link #selectsPartition}.
  *   <li>Bound what it fetches ahead with one {@link dev.gyre.stream.connector.ReadAhead} for all partitions.
  *   <li>Do blocking work on a {@link dev.gyre.stream.connector.BackgroundThread}, whose death fails the job.
- *   <li>Pass malformed input to {@link Output#reject}, and report other trouble in {@link Partition#partitionWarnings}.
+ *   <li>Pass malformed input to {@link Output#reject}, and report other trouble in {@link Partition#partitionFindings}.
  * </ul>
  *
  * <p>A source or a partition that wraps another must forward all methods, including those that have a default.
@@ -159,6 +160,17 @@ public interface Source<T> {
      */
     default List<String> sourceWarnings() {
         return List.of();
+    }
+
+    /**
+     * Returns the {@linkplain #sourceWarnings warnings} of this source with their codes, as
+     * {@link Partition#partitionFindings} does for a partition. The default implementation gives the results of
+     * {@code sourceWarnings()} the code {@link Problem#UNCLASSIFIED}.
+     *
+     * @since 0.4.0
+     */
+    default List<Problem> sourceFindings() {
+        return sourceWarnings().stream().map(Problem::unclassified).toList();
     }
 
     /**
@@ -262,6 +274,19 @@ public interface Source<T> {
          */
         default List<String> partitionWarnings() {
             return List.of();
+        }
+
+        /**
+         * Returns the {@linkplain #partitionWarnings warnings} of this partition with their codes, which come from
+         * {@link OperatorProblem} or from the connector's own {@link dev.gyre.core.ProblemCode} enum. The job calls
+         * only this method, so a partition needs to override only one of the two, and a wrapper must forward both. The
+         * default implementation gives the results of {@code partitionWarnings()} the code
+         * {@link Problem#UNCLASSIFIED}.
+         *
+         * @since 0.4.0
+         */
+        default List<Problem> partitionFindings() {
+            return partitionWarnings().stream().map(Problem::unclassified).toList();
         }
 
         /**

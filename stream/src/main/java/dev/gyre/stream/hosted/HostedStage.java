@@ -1,5 +1,6 @@
 package dev.gyre.stream.hosted;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
@@ -286,19 +287,10 @@ public abstract sealed class HostedStage permits HostedSourceStage, HostedExchan
     }
 
     /** Returns what the operators and sinks would put into the job's status, such as the number of skipped records. */
-    public final List<String> notices() {
+    public final List<Problem> findings() {
         var notices = new ArrayList<OperatorNotice>();
         chain.notices(plan.root().name(), notices);
-        return notices.stream()
-                .filter(one -> !one.notice().text().isEmpty())
-                .map(HostedStage::describe)
-                .toList();
-    }
-
-    private static String describe(OperatorNotice one) {
-        long count = one.notice().count();
-        return (count == 0 ? "" : count + " records of ") + "\"" + one.operator() + "\" "
-                + one.notice().text();
+        return OperatorNotice.findings(notices);
     }
 
     /** Sends partial batches and flushes the sinks. Call this within a few milliseconds of passing in records. */

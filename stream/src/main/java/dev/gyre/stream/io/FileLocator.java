@@ -1,6 +1,8 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.OperatorProblem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,22 +19,13 @@ final class FileLocator {
     private final Path path;
     private final FileOptions options;
     private final Optional<InputFolderScanner> folder;
-    private final TreeMap<Trouble, String> warnings = new TreeMap<>();
+    private final TreeMap<OperatorProblem, String> warnings = new TreeMap<>();
     private long truncations;
     /** The rotated file that the reader has left last, with the size that it had then. */
     private Optional<FoundFile> left = Optional.empty();
 
     /** The file whose predecessor is missing. */
     private Optional<FoundFile> afterGap = Optional.empty();
-
-    private enum Trouble {
-        ALIAS,
-        TRUNCATED,
-        LOST,
-        GAP,
-        STRAY,
-        LATE
-    }
 
     /** Where reading resumes. */
     sealed interface Location {}
@@ -69,7 +62,7 @@ final class FileLocator {
         return path;
     }
 
-    List<String> warnings() {
+    List<Problem> warnings() {
         left.ifPresent(this::checkForLateWrites);
         // A rotation that renumbers its files leaves a gap for a moment.
         if (afterGap.isPresent()
@@ -77,9 +70,11 @@ final class FileLocator {
                         .filter(afterGap.get().stat()::mayBe)
                         .isEmpty()) {
             afterGap = Optional.empty();
-            warnings.remove(Trouble.GAP);
+            warnings.remove(OperatorProblem.ROTATED_FILES_GAP);
         }
-        return List.copyOf(warnings.values());
+        return warnings.entrySet().stream()
+                .map(warning -> warning.getKey().problem(warning.getValue()))
+                .toList();
     }
 
     /** Notes that the reader leaves an uncompressed rotated file after {@code length} bytes. */
@@ -96,7 +91,7 @@ final class FileLocator {
             left = Optional.empty();
         } else if (now.get().size() > file.stat().size()) {
             warnings.put(
-                    Trouble.LATE,
+                    OperatorProblem.ROTATED_FILE_WRITTEN_LATE,
                     file.path() + " has been written after the source had moved on to the next file, so its lines from"
                             + " offset " + file.stat().size() + " are not read. Make all writers reopen the log after"
                             + " a rotation, or increase rotationWait(…)");
@@ -149,7 +144,7 @@ final class FileLocator {
         var other = folder.flatMap(files -> files.listedInsteadOf(name));
         if (other.isPresent() && position.offset() > 0) {
             warnings.put(
-                    Trouble.ALIAS,
+                    OperatorProblem.INPUT_FILE_DUPLICATED,
                     path + " is not read further, because " + other.get()
                             + " has the same content and is read instead; the first " + position.offset()
                             + " bytes may have counted twice. Exclude one of the names");
@@ -339,7 +334,7 @@ final class FileLocator {
     private List<FoundFile> after(FoundFile file, RotatedFiles files) {
         files.stray(file)
                 .ifPresent(stray -> warnings.put(
-                        Trouble.STRAY,
+                        OperatorProblem.ROTATED_FILE_SKIPPED,
                         stray.path() + " is not read, although it looks like a rotated file of " + path
                                 + ", because it is named differently from " + file.path()
                                 + "; if it is one, read it with another job"));
@@ -347,7 +342,7 @@ final class FileLocator {
         files.afterGap(file).ifPresent(next -> {
             afterGap = Optional.of(next);
             warnings.put(
-                    Trouble.GAP,
+                    OperatorProblem.ROTATED_FILES_GAP,
                     "the numbers of the rotated files of " + path + " show that one is missing before " + next.path()
                             + ", so its lines are lost. Keep rotated files for longer");
         });
@@ -361,14 +356,14 @@ final class FileLocator {
     private void warnTruncated() {
         truncations++;
         warnings.put(
-                Trouble.TRUNCATED,
+                OperatorProblem.INPUT_FILE_TRUNCATED,
                 path + " has been truncated (count: " + truncations + "), as copytruncate does; reading continues, but"
                         + " lines written between the copy and the truncation may be lost. Rotate by renaming instead");
     }
 
     private void warnLost(String what) {
         warnings.put(
-                Trouble.LOST,
+                OperatorProblem.ROTATED_FILE_LOST,
                 path + " has been rotated or replaced: " + what
                         + ". Keep rotated files for longer, or name their folder with rotatedTo(…)");
     }

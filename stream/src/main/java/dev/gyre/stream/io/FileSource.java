@@ -1,5 +1,6 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.Source;
 import java.nio.file.Files;
@@ -97,6 +98,11 @@ public final class FileSource<T> implements Source<T> {
     /** Returns a warning if the latest listing of the folder has skipped entries that may be meant as input. */
     @Override
     public List<String> sourceWarnings() {
+        return sourceFindings().stream().map(Problem::text).toList();
+    }
+
+    @Override
+    public List<Problem> sourceFindings() {
         return folder.flatMap(InputFolderScanner::warning).stream().toList();
     }
 

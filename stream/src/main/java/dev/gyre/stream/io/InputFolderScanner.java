@@ -1,6 +1,8 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.OperatorProblem;
 import java.io.IOException;
 import java.nio.file.FileSystemLoopException;
 import java.nio.file.FileVisitOption;
@@ -276,14 +278,14 @@ final class InputFolderScanner {
     }
 
     /** Returns a summary of the entries that the latest listing has skipped, if there are any. */
-    synchronized Optional<String> warning() {
+    synchronized Optional<Problem> warning() {
         if (latest == null || latest.skipped.isEmpty()) {
             return Optional.empty();
         }
         var first = latest.skipped.firstEntry();
         int others = latest.skipped.size() - 1;
-        return Optional.of("skips " + first.getKey() + ": " + first.getValue()
-                + (others == 0 ? "" : " (and " + others + " more, which the log names)"));
+        return Optional.of(OperatorProblem.INPUT_FILES_SKIPPED.problem("skips " + first.getKey() + ": " + first.getValue()
+                + (others == 0 ? "" : " (and " + others + " more, which the log names)")));
     }
 
     /** Returns the path of a file within the folder, with slashes on every system. */

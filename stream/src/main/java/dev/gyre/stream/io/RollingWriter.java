@@ -3,6 +3,7 @@ package dev.gyre.stream.io;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.api.SinkNotice;
 import dev.gyre.stream.store.PartStore;
 import java.io.IOException;
@@ -188,7 +189,12 @@ final class RollingWriter<T> implements Sink.Writer<T> {
 
     @Override
     public Optional<SinkNotice> statusNotice() {
-        return store.statusNotice();
+        return statusFinding().map(SinkFinding::toNotice);
+    }
+
+    @Override
+    public Optional<SinkFinding> statusFinding() {
+        return store.statusFinding();
     }
 
     @Override

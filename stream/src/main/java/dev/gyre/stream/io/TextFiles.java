@@ -1,5 +1,6 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import java.nio.charset.Charset;
@@ -289,6 +290,11 @@ public final class TextFiles implements Source<String> {
     @Override
     public List<String> sourceWarnings() {
         return lines.sourceWarnings();
+    }
+
+    @Override
+    public List<Problem> sourceFindings() {
+        return lines.sourceFindings();
     }
 
     /** Returns the kind of this source; see {@link FileSource#snapshotIdentity}. */

@@ -1,5 +1,7 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.operator.NoticeSource;
 import dev.gyre.stream.stage.OperatorNotice;
@@ -53,7 +55,7 @@ final class DrainingSinks {
             failure = failure.or(() -> Optional.of(cause));
             lastingNotices.add(notice(
                     sink,
-                    "has failed to commit its last output: " + cause.getMessage() + ". Resume the job to try again"));
+                    OperatorProblem.SINK_COMMIT_FAILED.problem("has failed to commit its last output: " + cause.getMessage() + ". Resume the job to try again")));
             return true;
         }
     }
@@ -69,19 +71,19 @@ final class DrainingSinks {
             for (var sink : open) {
                 all.add(notice(
                         sink,
-                        "has not committed its last output yet: keep the process running, or resume the job later"
+                        OperatorProblem.SINK_COMMIT_PENDING.problem("has not committed its last output yet: keep the process running, or resume the job later"
                                 + sink.writer()
-                                        .statusNotice()
-                                        .map(own -> ". It " + own.text())
+                                        .statusFinding()
+                                        .map(own -> ". It " + own.problem().text())
                                         .filter(text -> sink.failedRecords() == 0)
-                                        .orElse("")));
+                                        .orElse(""))));
             }
         }
         return all;
     }
 
-    private static OperatorNotice notice(SinkOperator sink, String text) {
-        return new OperatorNotice(sink.name(), new NoticeSource.Notice(0, text));
+    private static OperatorNotice notice(SinkOperator sink, Problem problem) {
+        return new OperatorNotice(sink.name(), new NoticeSource.Notice(0, problem));
     }
 
     /** Closes the remaining sinks, whose output is left to the next generation. */

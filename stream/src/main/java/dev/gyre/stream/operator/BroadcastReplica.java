@@ -2,6 +2,7 @@ package dev.gyre.stream.operator;
 
 import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.Batch;
@@ -208,9 +209,9 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
                 ? Optional.empty()
                 : Optional.of(new Notice(
                         late,
-                        "were late and missed records of their time, most recently one with timestamp "
+                        OperatorProblem.LATE_BROADCAST_RECORDS.problem("were late and missed records of their time, most recently one with timestamp "
                                 + EventTime.instant(lastLateTime)
-                                + ": wait longer with maxOutOfOrderness(…) or idleAfter(…)"));
+                                + ": wait longer with maxOutOfOrderness(…) or idleAfter(…)")));
     }
 
     @Override

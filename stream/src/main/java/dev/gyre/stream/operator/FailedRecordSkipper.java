@@ -3,6 +3,7 @@ package dev.gyre.stream.operator;
 import dev.gyre.core.StorageException;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.stream.api.FailedRecord;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.TransientFailure;
@@ -165,7 +166,7 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
             var all = new ArrayList<>(notice().stream().toList());
             share.ifNearlyAll()
                     .ifPresent(summary -> all.add(new Notice(
-                            0, "fails for nearly all records: " + summary + ". Check the program and its input")));
+                            0, OperatorProblem.MOST_RECORDS_FAILING.problem("fails for nearly all records: " + summary + ". Check the program and its input"))));
             return all;
         }
 
@@ -174,12 +175,13 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
         }
 
         Optional<Notice> notice() {
+            var code = diverts ? OperatorProblem.FAILED_RECORDS_DIVERTED : OperatorProblem.FAILED_RECORDS_SKIPPED;
             return count == 0
                     ? Optional.empty()
                     : Optional.of(new Notice(
                             count,
-                            (diverts ? "failed and were diverted" : "failed and were skipped") + ", most recently \""
-                                    + last));
+                            code.problem((diverts ? "failed and were diverted" : "failed and were skipped") + ", most recently \""
+                                    + last)));
         }
     }
 

@@ -3,7 +3,7 @@ package dev.gyre.stream.operator;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
-import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
@@ -263,8 +263,8 @@ public final class KeyOrderGate extends KeyedStateOperator<KeyOrderGate.Held> {
         }
 
         @Override
-        public Optional<SinkNotice> statusNotice() {
-            return writer.statusNotice();
+        public Optional<SinkFinding> statusFinding() {
+            return writer.statusFinding();
         }
 
         @Override

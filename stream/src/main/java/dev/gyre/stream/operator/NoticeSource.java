@@ -1,5 +1,6 @@
 package dev.gyre.stream.operator;
 
+import dev.gyre.core.Problem;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,15 +13,18 @@ public interface NoticeSource {
      * One operator's notice.
      *
      * @param count the number of records concerned since the worker started, or 0 if the notice is not about records
-     * @param text what happened and what to do, or an empty string. It continues {@code 12 records of "name"}, or the
-     *     name alone if the count is 0. The part before its first comma or colon identifies the kind of notice, and
-     *     must not vary
+     * @param problem the code, and what happened and what to do. The text continues {@code 12 records of "name"}, or
+     *     the name alone if the count is 0. It is empty if the notice only carries {@code slowest}
      * @param slowest the partition that holds back the watermark, if the operator generates watermarks
      */
-    record Notice(long count, String text, Optional<AbstractWatermarkGenerator.Slowest> slowest) {
+    record Notice(long count, Problem problem, Optional<AbstractWatermarkGenerator.Slowest> slowest) {
         /** Creates a notice about records. */
-        public Notice(long count, String text) {
-            this(count, text, Optional.empty());
+        public Notice(long count, Problem problem) {
+            this(count, problem, Optional.empty());
+        }
+
+        public String text() {
+            return problem.text();
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.gyre.stream.operator;
 
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.ReadStatus;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -112,10 +113,10 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             lastTime = time;
         }
 
-        void report(String what, String advice, List<Notice> notices) {
+        void report(OperatorProblem code, String what, String advice, List<Notice> notices) {
             if (count > 0) {
                 var last = ", most recently one with timestamp " + EventTime.instant(lastTime);
-                notices.add(new Notice(count, what + last + ": " + advice));
+                notices.add(new Notice(count, code.problem(what + last + ": " + advice)));
             }
         }
     }
@@ -420,7 +421,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         var slowest = slowest(partitions, nowNanos);
         return unitWarning.isEmpty() && slowest.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Notice(0, unitWarning.orElse(""), slowest));
+                : Optional.of(new Notice(0, unitWarning.map(OperatorProblem.TIMESTAMP_UNIT_SUSPECT::problem).orElse(OperatorProblem.WATERMARK_WAITING.problem("")), slowest));
     }
 
     @Override
@@ -442,14 +443,17 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     public List<Notice> recordNotices() {
         var notices = new ArrayList<Notice>();
         droppedLate.report(
+                OperatorProblem.LATE_RECORDS_DROPPED,
                 "were late in their partition and were dropped",
                 "wait longer with maxOutOfOrderness(…), or divert them with lateTo(…)",
                 notices);
         droppedEarly.report(
+                OperatorProblem.FUTURE_RECORDS_DROPPED,
                 "were ahead of the clock and were dropped",
                 "raise the bound of maxAhead(…), or divert them with futureTo(…)",
                 notices);
         unconfirmedJumps.report(
+                OperatorProblem.TIMESTAMP_JUMPS,
                 "were far ahead of their partition and did not advance the watermark",
                 "remove such records with maxAhead(…), or raise maxJump(…) if their timestamps are right",
                 notices);

@@ -1,28 +1,31 @@
 package dev.gyre.stream.process;
 
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.operator.NoticeSource;
 import dev.gyre.stream.operator.Operator;
 
 /** The kinds of record that a {@link ProcessOperator} reports in the job's status. */
 enum Irregularity {
-    DROPPED("were late and were dropped", "wait longer with maxOutOfOrderness(…), or divert them with lateTo(…)"),
-    DELIVERED(
+    DROPPED(OperatorProblem.LATE_RECORDS_DROPPED, "were late and were dropped", "wait longer with maxOutOfOrderness(…), or divert them with lateTo(…)"),
+    DELIVERED(OperatorProblem.LATE_RECORDS_PROCESSED, 
             "were late and were processed out of order",
             "wait longer with maxOutOfOrderness(…), and with idleAfter(…) if a source has it"),
-    OVERTAKEN(
+    OVERTAKEN(OperatorProblem.RECORDS_OVERTAKEN, 
             "arrived after later records of their key had been released",
             "the input was idle or had ended, so they were processed out of order. Wait longer with idleAfter(…)"),
-    UNKNOWN_ROW(
+    UNKNOWN_ROW(OperatorProblem.UNKNOWN_ROW_CHANGED, 
             "changed a row that had never been added or added one twice",
             "a function between the table and this operator has changed or is not deterministic, or the operator was"
                     + " added later. Rename the table and the operators after it, and read its input again"),
-    NULL("were null and were dropped", "an earlier release has stored them. Remove such records with a filter");
+    NULL(OperatorProblem.NULL_RECORDS_DROPPED, "were null and were dropped", "an earlier release has stored them. Remove such records with a filter");
 
+    private final OperatorProblem code;
     private final String what;
     private final String advice;
 
-    Irregularity(String what, String advice) {
+    Irregularity(OperatorProblem code, String what, String advice) {
+        this.code = code;
         this.what = what;
         this.advice = advice;
     }
@@ -39,6 +42,6 @@ enum Irregularity {
                 ? ""
                 : ", most recently one with timestamp " + EventTime.instant(tally.lastTime);
         var at = tally.watermark == Operator.NO_TIME ? "" : " at watermark " + EventTime.instant(tally.watermark);
-        return new NoticeSource.Notice(tally.count, what + last + at + ": " + advice);
+        return new NoticeSource.Notice(tally.count, code.problem(what + last + at + ": " + advice));
     }
 }

@@ -1,8 +1,9 @@
 package dev.gyre.stream.stage;
 
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
-import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.api.SinkFinding;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,11 +32,11 @@ record NamedSinkWriter(String sink, Sink.Writer<Object> writer) implements Sink.
 
     /** Reports a failure as the notice, because the status is also collected while a failed worker is closed. */
     @Override
-    public Optional<SinkNotice> statusNotice() {
+    public Optional<SinkFinding> statusFinding() {
         try {
-            return writer.statusNotice();
+            return writer.statusFinding();
         } catch (RuntimeException e) {
-            return Optional.of(new SinkNotice(0, "cannot report its status: " + e));
+            return Optional.of(new SinkFinding(0, OperatorProblem.SINK_STATUS_FAILED.problem("cannot report its status: " + e)));
         }
     }
 

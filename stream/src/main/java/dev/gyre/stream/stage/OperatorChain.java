@@ -132,8 +132,8 @@ public record OperatorChain(
         }
         for (var sink : sinks) {
             sink.writer()
-                    .statusNotice()
-                    .map(notice -> new NoticeSource.Notice(notice.records(), notice.text()))
+                    .statusFinding()
+                    .map(notice -> new NoticeSource.Notice(notice.records(), notice.problem()))
                     .ifPresent(notice -> notices.add(new OperatorNotice(sink.name(), notice)));
         }
     }

@@ -1,6 +1,8 @@
 package dev.gyre.stream.stage;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
@@ -55,7 +57,7 @@ public final class PartitionReaders {
     private final TreeMap<String, Object> deselected = new TreeMap<>();
 
     /** The latest warnings that partitions had when they finished. */
-    private final ArrayDeque<String> finalWarnings = new ArrayDeque<>();
+    private final ArrayDeque<Problem> finalWarnings = new ArrayDeque<>();
 
     private int cursor;
     private boolean hadMore;
@@ -264,7 +266,7 @@ public final class PartitionReaders {
     }
 
     private void keepWarnings(Reader reader) {
-        finalWarnings.addAll(reader.partition.partitionWarnings());
+        finalWarnings.addAll(reader.partition.partitionFindings());
         while (finalWarnings.size() > MAX_FINAL_WARNINGS) {
             finalWarnings.removeFirst();
         }
@@ -278,17 +280,17 @@ public final class PartitionReaders {
     public SourceSample sample(boolean asksSource) {
         return ConnectorCalls.get(name, () -> {
             var unreachable = namesWith(ReadStatus.UNREACHABLE);
-            var warnings = new ArrayList<String>();
-            describe(unreachable, "cannot be read at the moment", warnings);
-            describe(namesWith(ReadStatus.GONE), "cannot be found any more; event time does not wait", warnings);
+            var warnings = new ArrayList<Problem>();
+            describe(unreachable, OperatorProblem.PARTITION_UNREACHABLE, "cannot be read at the moment", warnings);
+            describe(namesWith(ReadStatus.GONE), OperatorProblem.PARTITION_GONE, "cannot be found any more; event time does not wait", warnings);
             if (asksSource) {
-                warnings.addAll(source.sourceWarnings());
+                warnings.addAll(source.sourceFindings());
             }
             var lag = Lag.UNKNOWN;
             for (var reader : open) {
                 reader.lag = reader.partition.inputLag();
                 lag = lag.plus(reader.lag);
-                warnings.addAll(reader.partition.partitionWarnings());
+                warnings.addAll(reader.partition.partitionFindings());
             }
             warnings.addAll(finalWarnings);
             return new SourceSample(open.size(), unreachable.size(), lag, List.copyOf(warnings));
@@ -312,10 +314,10 @@ public final class PartitionReaders {
         return names;
     }
 
-    private static void describe(List<String> names, String condition, List<String> warnings) {
+    private static void describe(List<String> names, OperatorProblem code, String condition, List<Problem> warnings) {
         if (!names.isEmpty()) {
             var others = names.size() == 1 ? "" : " and " + (names.size() - 1) + " more";
-            warnings.add("partition \"" + names.getFirst() + "\"" + others + " " + condition);
+            warnings.add(code.problem("partition \"" + names.getFirst() + "\"" + others + " " + condition));
         }
     }
 

@@ -3,7 +3,7 @@ package dev.gyre.stream.stage;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
-import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.operator.KeyOrderGate;
 import dev.gyre.stream.operator.Terminal;
 import java.util.Objects;
@@ -69,7 +69,7 @@ public final class SinkOperator extends Terminal {
     /** Returns the number of records that the destination has refused, as the writer reports it. */
     @Override
     public long failedRecords() {
-        return named.statusNotice().map(SinkNotice::records).orElse(0L);
+        return named.statusFinding().map(SinkFinding::records).orElse(0L);
     }
 
     /** Counts records that were passed to the {@linkplain #unwrapped writer} directly. */

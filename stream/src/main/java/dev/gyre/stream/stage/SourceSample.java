@@ -1,5 +1,6 @@
 package dev.gyre.stream.stage;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
 import java.util.List;
 
@@ -9,6 +10,10 @@ import java.util.List;
  * @param partitions the number of open partitions
  * @param unreachable how many of them cannot be read
  * @param lag their lag together
- * @param warnings their warnings, and those that the engine derives from their status
+ * @param findings their warnings, and those that the engine derives from their status
  */
-public record SourceSample(int partitions, int unreachable, Lag lag, List<String> warnings) {}
+public record SourceSample(int partitions, int unreachable, Lag lag, List<Problem> findings) {
+    public List<String> warnings() {
+        return findings.stream().map(Problem::text).toList();
+    }
+}

@@ -2,7 +2,7 @@ package dev.gyre.stream.store;
 
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
-import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.api.SinkFinding;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -44,7 +44,7 @@ public interface PartStore {
         return true;
     }
 
-    default Optional<SinkNotice> statusNotice() {
+    default Optional<SinkFinding> statusFinding() {
         return Optional.empty();
     }
 

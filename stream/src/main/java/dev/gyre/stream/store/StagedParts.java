@@ -1,11 +1,12 @@
 package dev.gyre.stream.store;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
-import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.async.CommitThread;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
@@ -293,8 +294,8 @@ public final class StagedParts implements PartStore {
     }
 
     @Override
-    public Optional<SinkNotice> statusNotice() {
-        return retries.outage().map(reason -> new SinkNotice(0, "waits for its bucket: " + reason));
+    public Optional<SinkFinding> statusFinding() {
+        return retries.outage().map(reason -> new SinkFinding(0, OperatorProblem.BUCKET_UNAVAILABLE.problem("waits for its bucket: " + reason)));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.gyre.stream.store;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.TransientFailure;
@@ -35,7 +37,7 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
     private final ReadProgress progress;
 
     private volatile boolean isCaughtUp;
-    private volatile List<String> warnings = List.of();
+    private volatile List<Problem> warnings = List.of();
     private volatile Lag lag = Lag.UNKNOWN;
 
     StoreFetcher(StoreInput<T> input, int partition, ReadProgress progress, ReadAhead.Queue<ReadBatch<T>> queue) {
@@ -54,7 +56,7 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
         return retries.outage();
     }
 
-    List<String> warnings() {
+    List<Problem> warnings() {
         return warnings;
     }
 
@@ -144,11 +146,11 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
         warnings = findWarnings(listed, replaced);
     }
 
-    private List<String> findWarnings(Map<String, FileStore.Entry> listed, List<String> replaced) {
-        var found = new ArrayList<String>();
+    private List<Problem> findWarnings(Map<String, FileStore.Entry> listed, List<String> replaced) {
+        var found = new ArrayList<Problem>();
         if (!replaced.isEmpty()) {
-            found.add("does not read " + describe(replaced)
-                    + " again, although the content may have changed. Give new data a new name");
+            found.add(OperatorProblem.INPUT_FILE_REPLACED.problem("does not read " + describe(replaced)
+                    + " again, although the content may have changed. Give new data a new name"));
         }
         if (partition > 0) {
             return found;
@@ -159,12 +161,12 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
                 .filter(name -> input.reasonToSkip().apply(name).isPresent())
                 .toList();
         if (!skipped.isEmpty()) {
-            found.add("skips " + describe(skipped) + ": "
+            found.add(OperatorProblem.INPUT_FILES_SKIPPED.problem("skips " + describe(skipped) + ": "
                     + input.reasonToSkip().apply(skipped.getFirst()).orElseThrow()
-                    + ". Rename it, or leave it out with excluding(…)");
+                    + ". Rename it, or leave it out with excluding(…)"));
         } else if (progress.done().isEmpty() && listed.keySet().stream().noneMatch(input.selects())) {
-            found.add("finds no files in " + input.store().place()
-                    + ". Check the location and the patterns, and use recursive() for sub-folders");
+            found.add(OperatorProblem.NO_INPUT_FILES.problem("finds no files in " + input.store().place()
+                    + ". Check the location and the patterns, and use recursive() for sub-folders"));
         }
         return found;
     }

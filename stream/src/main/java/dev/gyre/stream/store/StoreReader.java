@@ -1,6 +1,8 @@
 package dev.gyre.stream.store;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
@@ -83,8 +85,13 @@ public final class StoreReader<T> implements Source.Partition<T> {
 
     @Override
     public List<String> partitionWarnings() {
+        return partitionFindings().stream().map(Problem::text).toList();
+    }
+
+    @Override
+    public List<Problem> partitionFindings() {
         return fetcher.outage()
-                .map(reason -> List.of("waits for its bucket: " + reason))
+                .map(reason -> List.of(OperatorProblem.BUCKET_UNAVAILABLE.problem("waits for its bucket: " + reason)))
                 .orElse(fetcher.warnings());
     }
 

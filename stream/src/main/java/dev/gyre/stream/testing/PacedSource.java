@@ -1,5 +1,6 @@
 package dev.gyre.stream.testing;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
@@ -60,6 +61,11 @@ record PacedSource<T>(String name, Source<T> source, InputPace pace, Consumer<St
     }
 
     @Override
+    public List<Problem> sourceFindings() {
+        return source.sourceFindings();
+    }
+
+    @Override
     public Map<String, String> snapshotIdentity() {
         return source.snapshotIdentity();
     }
@@ -115,6 +121,11 @@ record PacedSource<T>(String name, Source<T> source, InputPace pace, Consumer<St
         @Override
         public List<String> partitionWarnings() {
             return partition.partitionWarnings();
+        }
+
+        @Override
+        public List<Problem> partitionFindings() {
+            return partition.partitionFindings();
         }
 
         @Override

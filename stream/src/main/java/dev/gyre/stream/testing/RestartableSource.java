@@ -1,5 +1,6 @@
 package dev.gyre.stream.testing;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Output;
@@ -33,7 +34,7 @@ final class RestartableSource<T> {
     private final TreeMap<String, Object> positions = new TreeMap<>();
     private final TreeSet<String> unfinished = new TreeSet<>();
     private final TreeSet<String> finished = new TreeSet<>();
-    private final List<String> finalWarnings = new ArrayList<>();
+    private final List<Problem> finalWarnings = new ArrayList<>();
     private boolean isListed;
     private long inputs;
 
@@ -45,7 +46,7 @@ final class RestartableSource<T> {
     List<String> list(Source<?> any) {
         patience.await(
                 any::canListPartitions,
-                () -> "canListPartitions() still returns false; the warnings are " + any.sourceWarnings());
+                () -> "canListPartitions() still returns false; the warnings are " + any.sourceFindings());
         var names = any.partitions();
         if (new TreeSet<>(names).size() < names.size()) {
             throw new IllegalStateException("the source lists a partition name more than once: " + names);
@@ -133,7 +134,7 @@ final class RestartableSource<T> {
         var polled = reader.poll(new Receiver(name), max);
         positions.put(name, reader.position());
         if (polled instanceof Polled.Finished) {
-            finalWarnings.addAll(reader.partitionWarnings());
+            finalWarnings.addAll(reader.partitionFindings());
             close(name);
             unfinished.remove(name);
             finished.add(name);
@@ -171,9 +172,9 @@ final class RestartableSource<T> {
     }
 
     /** Returns the warnings that a job's status would show. */
-    List<String> warnings() {
-        var warnings = new ArrayList<>(source.sourceWarnings());
-        readers.values().forEach(reader -> warnings.addAll(reader.partitionWarnings()));
+    List<Problem> warnings() {
+        var warnings = new ArrayList<>(source.sourceFindings());
+        readers.values().forEach(reader -> warnings.addAll(reader.partitionFindings()));
         warnings.addAll(finalWarnings);
         return warnings;
     }

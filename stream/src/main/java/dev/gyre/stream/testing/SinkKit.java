@@ -1,9 +1,11 @@
 package dev.gyre.stream.testing;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.api.SinkNotice;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.io.FileSink;
@@ -412,7 +414,20 @@ public final class SinkKit<T> implements AutoCloseable {
     /** Returns the {@linkplain Sink.Writer#statusNotice notices} of the current writers, in the order of their workers. */
     public List<SinkNotice> notices() {
         return writers.stream()
-                .flatMap(writer -> writer.statusNotice().stream())
+                .flatMap(writer -> writer.statusFinding().stream())
+                .map(SinkFinding::toNotice)
+                .toList();
+    }
+
+    /**
+     * Returns the codes and the texts of the {@link #notices}.
+     *
+     * @since 0.4.0
+     */
+    public List<Problem> findings() {
+        return writers.stream()
+                .flatMap(writer -> writer.statusFinding().stream())
+                .map(SinkFinding::problem)
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.stream.testing;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.Polled;
@@ -199,6 +200,15 @@ public final class SourceKit<T> implements AutoCloseable {
      * a step has replaced takes its warnings with it.
      */
     public List<String> warnings() {
+        return findings().stream().map(Problem::text).toList();
+    }
+
+    /**
+     * Returns the {@link #warnings} with their codes.
+     *
+     * @since 0.4.0
+     */
+    public List<Problem> findings() {
         return partitions.warnings();
     }
 

@@ -1,6 +1,7 @@
 package dev.gyre.stream.window;
 
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.operator.KeyedStateOperator;
@@ -15,6 +16,8 @@ import dev.gyre.stream.state.KeyMover;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.state.StoreGroup;
 import dev.gyre.stream.state.StoreSection;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -301,16 +304,23 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
 
     @Override
     public Optional<Notice> notice() {
-        boolean feedsUpdates = lateness > 0 && readers == Readers.SOME_WINDOWS;
         if (late == 0 || keepsLate) {
-            return feedsUpdates ? Optional.of(new Notice(0, FEEDS_UPDATES)) : Optional.empty();
+            return Optional.empty();
         }
         return Optional.of(new Notice(
                 late,
-                "were late and were dropped, most recently one with timestamp " + EventTime.instant(lastDroppedTime)
+                OperatorProblem.LATE_RECORDS_DROPPED.problem("were late and were dropped, most recently one with timestamp " + EventTime.instant(lastDroppedTime)
                         + " at watermark " + EventTime.instant(watermark)
-                        + ": wait longer with maxOutOfOrderness(…) or allowedLateness(…), or divert them with lateTo(…)"
-                        + (feedsUpdates ? ". The operator also " + FEEDS_UPDATES : "")));
+                        + ": wait longer with maxOutOfOrderness(…) or allowedLateness(…), or divert them with lateTo(…)")));
+    }
+
+    @Override
+    public List<Notice> notices() {
+        var all = new ArrayList<>(notice().stream().toList());
+        if (lateness > 0 && readers == Readers.SOME_WINDOWS) {
+            all.add(new Notice(0, OperatorProblem.WINDOW_COUNTS_UPDATES.problem(FEEDS_UPDATES)));
+        }
+        return all;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.gyre.stream.window;
 
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.api.TimedState;
@@ -117,9 +118,9 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
                 ? Optional.empty()
                 : Optional.of(new Notice(
                         0,
-                        "discarded timers that kept being set again at the end of the input, after firing each once:"
+                        OperatorProblem.ENDLESS_TIMERS_DISCARDED.problem("discarded timers that kept being set again at the end of the input, after firing each once:"
                                 + " that is right for periodic timers. To have more than " + TimerDrain.FREE_CALLS
-                                + " deadlines of a key fire, remove each from the state when it does"));
+                                + " deadlines of a key fire, remove each from the state when it does")));
     }
 
     @Override

@@ -1,6 +1,8 @@
 package dev.gyre.stream.worker;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.EventTime;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.stage.OperatorNotice;
 import java.time.Duration;
@@ -50,16 +52,20 @@ public final class OperatorNotices {
         log();
     }
 
-    /** Returns the texts of this worker's latest notices, merged with those of other workers that are known here. */
+    /** Returns this worker's latest notices, merged with those of other workers that are known here. */
+    public List<Problem> findings() {
+        return findings(board.share(workerId, latest));
+    }
+
     public List<String> texts() {
-        return texts(board.share(workerId, latest));
+        return findings().stream().map(Problem::text).toList();
     }
 
     private void log() {
         latest.forEach(entry -> entry.notice().slowest().ifPresent(local -> logWaiting(entry.operator(), local)));
         for (var entry : latest) {
             if (!entry.notice().text().isEmpty() && logged.add(kind(entry))) {
-                log.warn("{}: {}", node, text(entry, entry.notice().count()));
+                log.warn("{}: {}", node, entry.finding(entry.notice().count()));
             }
         }
     }
@@ -67,27 +73,23 @@ public final class OperatorNotices {
     /** Logs that the watermark is waiting for a partition, if that partition is read by this worker. */
     private void logWaiting(String source, AbstractWatermarkGenerator.Slowest local) {
         var all = slowest(board.share(workerId, latest)).getOrDefault(source, List.of());
-        var text = waiting(source, all);
+        var finding = waiting(source, all);
         boolean isLocal = all.stream().allMatch(other -> other.time() >= local.time());
-        if (isLocal && text.isPresent() && logged.add(source + " waits for " + local.partition())) {
-            log.warn("{}: {}", node, text.get());
+        if (isLocal && finding.isPresent() && logged.add(source + " waits for " + local.partition())) {
+            log.warn("{}: {}", node, finding.get());
         }
     }
 
-    /**
-     * Returns the part of a notice that does not depend on the latest record: its text up to the first comma or colon.
-     */
+    /** Returns what the notices that are added up have in common. */
     private static String kind(OperatorNotice entry) {
-        return entry.operator() + " " + entry.notice().text().split("[,:]", 2)[0];
+        var problem = entry.notice().problem();
+        // A SinkNotice has no code, and its contract identifies its kind by the start of its text.
+        boolean hasCode = !problem.code().equals(Problem.UNCLASSIFIED);
+        return entry.operator() + " " + (hasCode ? problem.code() : problem.text().split("[,:]", 2)[0]);
     }
 
-    private static String text(OperatorNotice entry, long count) {
-        return (count == 0 ? "" : count + " records of ") + "\"" + entry.operator() + "\" "
-                + entry.notice().text();
-    }
-
-    /** Returns one text for each kind of notice, with the counts of all workers added up. */
-    private static List<String> texts(Collection<List<OperatorNotice>> workers) {
+    /** Returns one finding for each kind of notice, with the counts of all workers added up. */
+    private static List<Problem> findings(Collection<List<OperatorNotice>> workers) {
         var counts = new TreeMap<String, Long>();
         var lasts = new TreeMap<String, OperatorNotice>();
         for (var worker : workers) {
@@ -98,10 +100,10 @@ public final class OperatorNotices {
                 }
             }
         }
-        var texts = new ArrayList<String>();
-        lasts.forEach((kind, entry) -> texts.add(text(entry, counts.getOrDefault(kind, 0L))));
-        slowest(workers).forEach((source, all) -> waiting(source, all).ifPresent(texts::add));
-        return texts;
+        var findings = new ArrayList<Problem>();
+        lasts.forEach((kind, entry) -> findings.add(entry.finding(counts.getOrDefault(kind, 0L))));
+        slowest(workers).forEach((source, all) -> waiting(source, all).ifPresent(findings::add));
+        return findings;
     }
 
     /** Returns, by source, the slowest partition of each worker. */
@@ -119,7 +121,7 @@ public final class OperatorNotices {
         return bySource;
     }
 
-    private static Optional<String> waiting(String source, List<AbstractWatermarkGenerator.Slowest> all) {
+    private static Optional<Problem> waiting(String source, List<AbstractWatermarkGenerator.Slowest> all) {
         var slowest = all.stream()
                 .min((one, other) -> Long.compare(one.time(), other.time()))
                 .orElseThrow();
@@ -130,11 +132,11 @@ public final class OperatorNotices {
         if (farthest > slowest.time() && slowest.quietNanos() >= REPORTED_SILENCE.toNanos()) {
             var at = slowest.time() == Long.MIN_VALUE ? "the start" : EventTime.instant(slowest.time());
             return Optional.of(
-                    "event time waits at " + at + " for partition \"" + slowest.partition() + "\" of \"" + source
+                    OperatorProblem.WATERMARK_WAITING.problem("event time waits at " + at + " for partition \"" + slowest.partition() + "\" of \"" + source
                             + "\", which has had no records for "
                             + Duration.ofNanos(slowest.quietNanos()).toSeconds()
                             + " s, while other partitions are at " + EventTime.instant(farthest)
-                            + ": use idleAfter(…) to stop waiting for idle partitions");
+                            + ": use idleAfter(…) to stop waiting for idle partitions"));
         }
         return Optional.empty();
     }

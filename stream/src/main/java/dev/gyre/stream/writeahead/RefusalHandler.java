@@ -1,8 +1,10 @@
 package dev.gyre.stream.writeahead;
 
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkEnvironment.OnError;
+import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.api.SinkNotice;
 import dev.gyre.stream.errors.FailureShare;
 import java.util.AbstractList;
@@ -29,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  *
  * <p>A {@link WriteAheadWriter} has its own instance. A writer that does not wait for snapshots can use one directly.
- * {@link #notice} may be called on any thread, and the other methods on one at a time.
+ * {@link #finding} and {@link #notice} may be called on any thread, and the other methods on one at a time.
  *
  * @param <R> the type of the records for the destination
  */
@@ -37,7 +39,7 @@ public final class RefusalHandler<R> {
     private final SinkEnvironment environment;
     private final WriteAheadOptions<R> options;
     private final Function<? super R, String> describe;
-    private volatile Optional<SinkNotice> notice = Optional.empty();
+    private volatile Optional<SinkFinding> finding = Optional.empty();
     private final FailureShare share;
     private long count;
     private String lastRefusal = "";
@@ -126,17 +128,18 @@ public final class RefusalHandler<R> {
     public void countAccepted(int records) {
         share.add(records);
         if (count > 0) {
-            updateNotice();
+            updateFinding();
         }
     }
 
-    private void updateNotice() {
+    private void updateFinding() {
         var nearlyAll =
                 share.ifNearlyAll().map(summary -> ", including " + summary).orElse("");
-        notice = Optional.of(new SinkNotice(
+        var code = diverts() ? OperatorProblem.REFUSED_RECORDS_DIVERTED : OperatorProblem.REFUSED_RECORDS_SKIPPED;
+        finding = Optional.of(new SinkFinding(
                 count,
-                "were refused and " + (diverts() ? "diverted" : "skipped") + nearlyAll + ", most recently "
-                        + lastRefusal));
+                code.problem("were refused and " + (diverts() ? "diverted" : "skipped") + nearlyAll + ", most recently "
+                        + lastRefusal)));
     }
 
     /** Returns the records that are known to have caused a refusal, by their index in the part. */
@@ -175,7 +178,7 @@ public final class RefusalHandler<R> {
         options.handler().ifPresent(handler -> handler.accept(refused));
         count++;
         lastRefusal = what;
-        updateNotice();
+        updateFinding();
     }
 
     /** Returns whether a refused record fails the job. */
@@ -197,7 +200,16 @@ public final class RefusalHandler<R> {
 
     /** Returns the number of refused records and the last of them, for the job's status. */
     public Optional<SinkNotice> notice() {
-        return notice;
+        return finding.map(SinkFinding::toNotice);
+    }
+
+    /**
+     * Returns the {@link #notice} with its code.
+     *
+     * @since 0.4.0
+     */
+    public Optional<SinkFinding> finding() {
+        return finding;
     }
 
     /** A view of a range of a list, without the records that are known to be refused. */

@@ -4,6 +4,7 @@ import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkFinding;
 import dev.gyre.stream.api.SinkNotice;
 import dev.gyre.stream.async.CommitThread;
 import java.time.Duration;
@@ -160,7 +161,12 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
 
     @Override
     public Optional<SinkNotice> statusNotice() {
-        return refusals.notice();
+        return statusFinding().map(SinkFinding::toNotice);
+    }
+
+    @Override
+    public Optional<SinkFinding> statusFinding() {
+        return refusals.finding();
     }
 
     /**

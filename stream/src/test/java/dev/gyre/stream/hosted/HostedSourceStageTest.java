@@ -3,6 +3,7 @@ package dev.gyre.stream.hosted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.RawRecord;
@@ -205,6 +206,6 @@ class HostedSourceStageTest {
         slow.queued.addAll(List.of(-1L, -2L));
         readAfter(1);
 
-        assertThat(stage.notices()).anyMatch(notice -> notice.startsWith("2 records of \"feeds\" "));
+        assertThat(stage.findings()).anyMatch(found -> found.is(OperatorProblem.FAILED_RECORDS_SKIPPED) && found.text().startsWith("2 ") && found.text().contains("feeds"));
     }
 }

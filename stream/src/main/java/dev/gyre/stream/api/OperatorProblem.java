@@ -1,0 +1,112 @@
+package dev.gyre.stream.api;
+
+import dev.gyre.core.ProblemCode;
+
+/**
+ * The codes of the notices that operators, sources and sinks put into a job's status. A notice about a present
+ * condition disappears when its cause does. One about a past event, such as dropped records, stays until the worker
+ * restarts. A custom connector may use these codes, or those of its own {@link ProblemCode} enum. Later releases may
+ * add constants.
+ *
+ * @see Source.Partition#partitionFindings
+ * @see Sink.Writer#statusFinding
+ * @since 0.4.0
+ */
+public enum OperatorProblem implements ProblemCode {
+    /** Records arrived behind the watermark and were dropped. */
+    LATE_RECORDS_DROPPED,
+    /** Records arrived behind the watermark and were processed out of order. */
+    LATE_RECORDS_PROCESSED,
+    /** Broadcast records arrived late, and were not applied to the records of their time. */
+    LATE_BROADCAST_RECORDS,
+    /** Records of an idle or ended input arrived after later records of their key had been released. */
+    RECORDS_OVERTAKEN,
+    /** Records were ahead of the clock and were dropped. */
+    FUTURE_RECORDS_DROPPED,
+    /** Records were far ahead of their partition, and did not advance the watermark. */
+    TIMESTAMP_JUMPS,
+    /** The timestamps of a source seem to be in the wrong unit. */
+    TIMESTAMP_UNIT_SUSPECT,
+    /** Event time waits for a partition that has no records. */
+    WATERMARK_WAITING,
+    /** A window sends updates to another, which counts them in addition to the results that they replace. */
+    WINDOW_COUNTS_UPDATES,
+    /** Timers that kept being set again at the end of the input were discarded. */
+    ENDLESS_TIMERS_DISCARDED,
+    /** A table's changes concerned a row that had never been added, or added one twice. */
+    UNKNOWN_ROW_CHANGED,
+    /** Null records that an earlier release had stored were dropped. */
+    NULL_RECORDS_DROPPED,
+    /** Records failed in a function or were malformed, and were skipped. */
+    FAILED_RECORDS_SKIPPED,
+    /** Records failed in a function or were malformed, and went to the error handler. */
+    FAILED_RECORDS_DIVERTED,
+    /** An operator fails for nearly all of its latest records. */
+    MOST_RECORDS_FAILING,
+    /** The destination of a sink refused records, which were skipped. */
+    REFUSED_RECORDS_SKIPPED,
+    /** The destination of a sink refused records, which went to its dead letters or its handler. */
+    REFUSED_RECORDS_DIVERTED,
+    /** A source or a sink waits for its bucket. */
+    BUCKET_UNAVAILABLE,
+    /** A sink's writer threw an exception when it was asked for its status. */
+    SINK_STATUS_FAILED,
+    /** A sink has not yet committed its last output before a suspension. */
+    SINK_COMMIT_PENDING,
+    /** A sink failed to commit its last output before a suspension. */
+    SINK_COMMIT_FAILED,
+    /** A partition cannot be read at the moment. */
+    PARTITION_UNREACHABLE,
+    /** A partition no longer exists, and event time does not wait for it. */
+    PARTITION_GONE,
+    /** A source cannot list its partitions, and so finds no new ones. */
+    PARTITION_LISTING_FAILED,
+    /** A source skips files that may be meant as input. */
+    INPUT_FILES_SKIPPED,
+    /** A source finds no files in its location. */
+    NO_INPUT_FILES,
+    /** A file was replaced after it had been read, and is not read again. */
+    INPUT_FILE_REPLACED,
+    /** A partly read file is now read under another name, so its beginning may have counted twice. */
+    INPUT_FILE_DUPLICATED,
+    /** A file was truncated, so the lines written just before may be lost. */
+    INPUT_FILE_TRUNCATED,
+    /** A file has ended in an incomplete record for more than a minute. */
+    LAST_RECORD_INCOMPLETE,
+    /** A file was rotated or replaced and cannot be found, so its unread lines are lost. */
+    ROTATED_FILE_LOST,
+    /** The numbers of a log's rotated files show that one is missing. */
+    ROTATED_FILES_GAP,
+    /** A file that looks like a rotated one was not read, because it is named differently from the others. */
+    ROTATED_FILE_SKIPPED,
+    /** A log is not read yet, because its rotated file is still being written. */
+    ROTATED_FILE_GROWING,
+    /** A rotated file was written after the source had left it, and those lines are not read. */
+    ROTATED_FILE_WRITTEN_LATE,
+    /** A Kafka partition waits, because its deserializer reports an outage. */
+    DESERIALIZER_WAITING,
+    /** The position in a Kafka partition no longer existed, and reading continued elsewhere. */
+    OFFSET_RESET,
+    /** Offsets are not committed to the Kafka consumer group, so tools show a wrong lag. */
+    OFFSET_COMMIT_FAILED,
+    /** A table was created again or refilled, and its rows up to the source's position are skipped. */
+    TABLE_REFILLED,
+    /** A source's position is above its column's greatest value, so new rows up to it are skipped. */
+    POSITION_BEYOND_TABLE,
+    /** A source reads up to an implausibly high value, so rows that are added below it are skipped. */
+    POSITION_TOO_FAR_AHEAD,
+    /** A row is ahead of the clock, and is not read before its time. */
+    ROW_AHEAD_OF_CLOCK,
+    /** A source reads up to the current date, so a later run skips rows that are still added with it. */
+    DATE_STILL_OPEN,
+    /** Rows are not read, because their incrementing column is null. */
+    ORDER_COLUMN_NULL,
+    /** A database has not answered a source's query for a long time. */
+    SOURCE_QUERY_SLOW,
+    /** A source waits for open transactions of its database. */
+    SOURCE_AWAITS_TRANSACTIONS,
+    /** A replication slot keeps much of the server's log. */
+    SLOT_RETAINS_LOG,
+    /** A table was loaded from the start, although its replication slot existed. */
+    SLOT_ALREADY_EXISTED
+}
