@@ -1,6 +1,6 @@
 package dev.gyre.bench.stream;
 
-/** The expected result of a W workload, computed directly from how far each partition was read. */
+/** The expected result of a workload, computed directly from how far each partition was read. */
 public final class ExpectedOutput {
     private ExpectedOutput() {}
 
@@ -10,8 +10,6 @@ public final class ExpectedOutput {
             case SUM, SUM_WITH_SNAPSHOTS -> sums(emitted);
             case WINDOWS, LATENCY -> windows(workload, emitted);
             case STATELESS -> numbers(emitted);
-            case Q0, Q1, Q2, Q3, Q5, Q7, Q8 ->
-                throw new IllegalArgumentException(workload + " is for NexmarkOracle to compute");
         };
     }
 

@@ -1,7 +1,6 @@
 package dev.gyre.bench.stream;
 
 import java.io.Serializable;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A factory for the records of a feed. All contenders share it, so that creating records costs each the same.
@@ -10,18 +9,6 @@ import org.jspecify.annotations.Nullable;
  */
 @FunctionalInterface
 public interface FeedRecordFactory<T> extends Serializable {
-    /**
-     * A record of its number among those of all partitions and its time in milliseconds; null: there is none, as a look at it showed.
-     *
-     * @param sequence one that is not {@linkplain #isLeftOut left out}
-     */
-    @Nullable T make(long sequence, long millis);
-
-    /**
-     * Whether the number alone tells that there is no record. That is asked before one is made: a compiler keeps a record in registers if it goes nowhere, but not one that
-     * may be null.
-     */
-    default boolean isLeftOut(long sequence) {
-        return false;
-    }
+    /** Creates a record from its sequence number across all partitions and its time in milliseconds. */
+    T make(long sequence, long millis);
 }

@@ -52,12 +52,6 @@ public final class OutputTally {
         checksum.add(number);
     }
 
-    /** A result of which only a checksum is to be kept. */
-    public void answer(long hash) {
-        records.add(1);
-        checksum.add(hash);
-    }
-
     /** Latencies since this was asked last. */
     public static Histogram latencies() {
         var all = new Histogram(LONGEST_LATENCY_NANOS, DIGITS);

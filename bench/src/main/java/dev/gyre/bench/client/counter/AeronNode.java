@@ -33,7 +33,7 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A member of an Aeron cluster that counts commands, as {@link CounterNode} does. It has three or four
+ * A member of an Aeron cluster that counts commands, as {@link CounterMachine} does. It has three or four
  * {@linkplain AeronCounter.Threading polling threads}, and its archive syncs what it records.
  *
  * <p>A command is answered with the new count. Only the leader can reply, so a message of any other length makes each

@@ -16,14 +16,11 @@ import picocli.CommandLine.Command;
 @Command(
         name = "bench/run raft-client",
         description = {
-            "Compares a counter on Replica and on RaftService with one on Aeron Cluster. The contenders are:",
+            "Compares a counter on Replica with one on Aeron Cluster. The contenders are:",
             "  replica: Replica with default JVM options, and ReplicaClient",
             "  replica-prepared: the same with the JVM options for servers and an AOT cache",
             "  submit-leader, submit-follower: Replica.submit at a member with that role,",
             "    which runs in the client's JVM and counts towards the client's CPU time",
-            "  netclient: RaftService with default JVM options, and NetClient",
-            "  prepared: the same with the JVM options for servers and an AOT cache",
-            "  raw: RaftService with default JVM options, and JSON lines to the leader",
             "  aeron-yield, aeron-sleep, aeron-backoff: Aeron with that idle strategy, and",
             "    four polling threads per member",
             "  aeron-3-yield, aeron-3-sleep, aeron-3-backoff: the same with three threads",
@@ -37,9 +34,6 @@ public final class RaftClientBench extends ClientBench {
                     "replica-prepared",
                     "submit-leader",
                     "submit-follower",
-                    "raw",
-                    "netclient",
-                    "prepared",
                     "aeron-backoff",
                     "aeron-yield",
                     "aeron-sleep",
@@ -82,8 +76,6 @@ public final class RaftClientBench extends ClientBench {
             case "replica" -> new ReplicaCounter(/* preparedJvm= */ null);
             case "replica-prepared" -> ReplicaCounter.train(new Scratch().dir());
             case "submit-leader", "submit-follower" -> new EmbeddedCounter(name.equals("submit-leader"));
-            case "raw", "netclient" -> new GyreCounter(name.equals("raw"));
-            case "prepared" -> PreparedCounter.train(new Scratch().dir());
             default -> aeron(name);
         };
     }

@@ -1,4 +1,4 @@
-/** A replicated counter on {@code Replica} and on {@code RaftService}, compared with one on Aeron Cluster. */
+/** A replicated counter on {@code Replica}, compared with one on Aeron Cluster. */
 @NullMarked
 package dev.gyre.bench.client.counter;
 

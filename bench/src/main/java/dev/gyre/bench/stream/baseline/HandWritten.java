@@ -21,7 +21,6 @@ public final class HandWritten {
             "hand",
             "two threads, batches of " + ShufflingWorker.BATCH
                     + " objects by rings, open addressing, snapshots copy tables",
-            workload -> gapUnless(!workload.isNexmark()),
             workload -> run(workload, false));
 
     /** Without objects. */
@@ -58,7 +57,6 @@ public final class HandWritten {
                 isPrimitive ? new PrimitiveSumWorker(index, link) : new SumWorker(index, link);
             case WINDOWS, LATENCY -> new WindowWorker(index, link);
             case STATELESS -> new StatelessWorker(index, isPrimitive);
-            case Q0, Q1, Q2, Q3, Q5, Q7, Q8 -> throw new IllegalArgumentException(workload + " is not written");
         };
     }
 }

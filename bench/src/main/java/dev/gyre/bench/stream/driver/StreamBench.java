@@ -61,7 +61,7 @@ public final class StreamBench extends AbstractBenchCommand {
                     + " rounds (default: 1).")
     private int rounds = 1;
 
-    @Option(names = "--heap", description = "-Xms and -Xmx of each JVM (default: 1g; 256m for W6, 4g for Nexmark).")
+    @Option(names = "--heap", description = "-Xms and -Xmx of each JVM (default: 1g; 256m for W6).")
     private Optional<String> heap = Optional.empty();
 
     @Option(names = "--jvm", paramLabel = "OPTION", description = "Additional option for each JVM; may be repeated.")

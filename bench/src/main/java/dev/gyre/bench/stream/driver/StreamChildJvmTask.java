@@ -7,7 +7,6 @@ import dev.gyre.bench.stream.Feed;
 import dev.gyre.bench.stream.OutputTally;
 import dev.gyre.bench.stream.SnapshotDurations;
 import dev.gyre.bench.stream.Workload;
-import dev.gyre.bench.stream.nexmark.NexmarkOracle;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -107,8 +106,7 @@ record StreamChildJvmTask(String contender, Workload workload, Duration warmUp, 
     private Serializable check() {
         long[] emitted =
                 IntStream.range(0, Feed.PARTITIONS).mapToLong(Feed::emitted).toArray();
-        var expected =
-                workload.isNexmark() ? NexmarkOracle.of(workload, emitted) : ExpectedOutput.of(workload, emitted);
+        var expected = ExpectedOutput.of(workload, emitted);
         var found = OutputTally.result();
         return found.equals(expected)
                 ? new Right(found.records())

@@ -59,12 +59,7 @@ final class FeedReader<T> implements SourceReader<T, FeedSplit> {
             emitWithTimes(from, count, out);
         } else {
             for (int i = 0; i < count; i++) {
-                if (!maker.isLeftOut(from.sequence())) {
-                    var record = maker.make(from.sequence(), from.millis());
-                    if (record != null) {
-                        out.collect(record);
-                    }
-                }
+                out.collect(maker.make(from.sequence(), from.millis()));
                 from.advance();
             }
         }
@@ -79,12 +74,7 @@ final class FeedReader<T> implements SourceReader<T, FeedSplit> {
                 out.emitWatermark(new Watermark(windowEnd - 1)); // of times at or before it nothing comes
                 windowEnd = from.windowEndMillis();
             }
-            if (!maker.isLeftOut(from.sequence())) {
-                var record = maker.make(from.sequence(), millis);
-                if (record != null) {
-                    out.collect(record, millis);
-                }
-            }
+            out.collect(maker.make(from.sequence(), millis), millis);
             from.advance();
         }
     }

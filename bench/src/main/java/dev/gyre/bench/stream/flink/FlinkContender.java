@@ -59,7 +59,6 @@ public final class FlinkContender {
             case SUM, SUM_WITH_SNAPSHOTS -> sum(environment);
             case WINDOWS, LATENCY -> windows(environment, workload.windowMillis());
             case STATELESS -> stateless(environment);
-            case Q0, Q1, Q2, Q3, Q5, Q7, Q8 -> NexmarkFlows.add(workload, environment);
         }
         environment.execute(workload.id());
     }

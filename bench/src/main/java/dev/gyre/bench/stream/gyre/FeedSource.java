@@ -48,12 +48,7 @@ record FeedSource<T>(FeedRecordFactory<T> record) implements Source<T> {
         public Polled poll(Output<T> out, int max) {
             int count = feed.available(max);
             for (int i = 0; i < count; i++) {
-                if (!record.isLeftOut(feed.sequence())) {
-                    var made = record.make(feed.sequence(), feed.millis());
-                    if (made != null) {
-                        out.emit(made);
-                    }
-                }
+                out.emit(record.make(feed.sequence(), feed.millis()));
                 feed.advance();
             }
             feed.count();

@@ -51,7 +51,6 @@ public final class LocalJobContenders {
             case SUM, SUM_WITH_SNAPSHOTS -> sum();
             case STATELESS -> stateless();
             case WINDOWS, LATENCY -> windows(workload.windowMillis());
-            case Q0, Q1, Q2, Q3, Q5, Q7, Q8 -> NexmarkJobs.of(workload);
         };
     }
 

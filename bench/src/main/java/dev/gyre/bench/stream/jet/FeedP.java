@@ -19,8 +19,7 @@ final class FeedP extends AbstractProcessor {
     private FeedPartitionCursor feed = Feed.open(0, 0);
     private long windowEnd;
 
-    /** Makes one of what makes records, or none of some numbers: so Jet's own sources take a projection and a filter. It sends a watermark at the end of each window or leaves that to others. */
-    FeedP(boolean emitsWatermarks, FeedRecordFactory<?> maker) {
+    private FeedP(boolean emitsWatermarks, FeedRecordFactory<?> maker) {
         this.emitsWatermarks = emitsWatermarks;
         this.maker = maker;
     }
@@ -55,11 +54,8 @@ final class FeedP extends AbstractProcessor {
                 }
                 windowEnd = feed.windowEndMillis();
             }
-            if (!maker.isLeftOut(feed.sequence())) {
-                var record = maker.make(feed.sequence(), millis);
-                if (record != null && !tryEmit(record)) {
-                    break;
-                }
+            if (!tryEmit(maker.make(feed.sequence(), millis))) {
+                break;
             }
             feed.advance();
         }

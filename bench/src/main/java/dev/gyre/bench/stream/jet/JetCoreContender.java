@@ -75,7 +75,6 @@ public final class JetCoreContender {
             case SUM, SUM_WITH_SNAPSHOTS -> sum();
             case WINDOWS, LATENCY -> windows();
             case STATELESS -> stateless();
-            case Q0, Q1, Q2, Q3, Q5, Q7, Q8 -> NexmarkDags.of(workload);
         };
     }
 
