@@ -8,9 +8,6 @@ import dev.gyre.core.host.LocalClient;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSettings;
 import dev.gyre.raft.RaftGroups;
-import dev.gyre.stream.api.Output;
-import dev.gyre.stream.api.Polled;
-import dev.gyre.stream.api.Source;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
@@ -41,39 +38,11 @@ class ClusterSnapshotsTest {
         record None() implements Nothing {}
     }
 
-    /** An endless source of a thousand numbers per second. */
-    private record SlowSource() implements Source<Long> {
-        @Override
-        public List<String> partitions() {
-            return List.of("all");
-        }
-
-        @Override
-        public Partition<Long> open(String name, Optional<Object> position) {
-            return new Partition<>() {
-                private long next = (Long) position.orElse(0L);
-
-                @Override
-                public Polled poll(Output<Long> out, int max) {
-                    for (int i = 0; i < 10; i++) {
-                        out.emit(next++);
-                    }
-                    return Polled.later(Duration.ofMillis(10));
-                }
-
-                @Override
-                public Object position() {
-                    return next;
-                }
-            };
-        }
-    }
-
     /** Returns a job whose state is a hundred strings of 1,000 characters. */
     private static Job job() {
         return Job.named(
                 "texts / all",
-                flow -> flow.source("in", new SlowSource())
+                flow -> flow.source("in", new PacedNumbers())
                         .keyBy("k", x -> x % 100)
                         .fold("text", "", (text, x) -> "x".repeat(1000))
                         .sink("out", Sinks.forEach(x -> {})));

@@ -2,9 +2,6 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.stream.api.Output;
-import dev.gyre.stream.api.Polled;
-import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.testsupport.Slow;
@@ -12,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -26,45 +22,16 @@ class OtherWorkersTest {
     /** Far below the thirty seconds after which a silent worker is lost. */
     private static final Duration SOON = Duration.ofSeconds(15);
 
-    private static final int LAST = 2000;
-
     @TempDir
     private Path folder = Path.of("");
 
     private final Map<Long, Long> counts = new ConcurrentSkipListMap<>();
-
-    /** A finite source that emits one number per millisecond. */
-    private record SlowSource() implements Source<Long> {
-        @Override
-        public List<String> partitions() {
-            return List.of("numbers");
-        }
-
-        @Override
-        public Partition<Long> open(String name, Optional<Object> position) {
-            return new Partition<>() {
-                private long next = (Long) position.orElse(0L);
-
-                @Override
-                public Polled poll(Output<Long> out, int max) {
-                    for (int i = 0; i < 10 && next < LAST; i++) {
-                        out.emit(next++);
-                    }
-                    return next < LAST ? Polled.later(Duration.ofMillis(10)) : Polled.FINISHED;
-                }
-
-                @Override
-                public Object position() {
-                    return next;
-                }
-            };
-        }
-    }
+    private final PacedNumbers numbers = new PacedNumbers();
 
     private LocalJob start(LocalJob.Settings settings) throws InterruptedException {
         var job = Job.named(
                 "counts",
-                flow -> flow.source("numbers", new SlowSource())
+                flow -> flow.source("numbers", numbers)
                         .keyBy("rest", number -> number % 4)
                         .fold("count", 0L, (Long count, Long number) -> count + 1)
                         .entries()
@@ -94,9 +61,10 @@ class OtherWorkersTest {
             var standing = (Answer.Standing) running.status().join();
             assertThat(standing.alive()).hasSize(after);
             assertThat(standing.generation()).as("no start was in vain").isEqualTo(2);
+            long each = numbers.finish() / 4;
             assertThat(running.await(SOON)).isTrue();
+            assertThat(counts).isEqualTo(Map.of(0L, each, 1L, each, 2L, each, 3L, each));
         }
-        assertThat(counts).isEqualTo(Map.of(0L, 500L, 1L, 500L, 2L, 500L, 3L, 500L));
     }
 
     @Test

@@ -4,14 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
-import dev.gyre.stream.io.Sources;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,20 +17,12 @@ class SnapshotFolderLostTest {
     @TempDir
     Path folder;
 
-    private static void deleteAll(Path folder) throws IOException {
-        try (var files = Files.walk(folder)) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
-    }
-
     @Test
     void jobTellsItAndEndsWhenTheFolderIsThereAgain() throws Exception {
+        var numbers = new PacedNumbers();
         var job = Job.named(
                 "counts",
-                flow -> flow.source("in", Sources.range(0, 1000))
-                        .inspect(x -> LockSupport.parkNanos(1_000_000)) // still runs when the folder goes
+                flow -> flow.source("in", numbers)
                         .keyBy("k", x -> x % 10)
                         .fold("n", 0L, (n, x) -> n + 1)
                         .sink("out", Sinks.forEach(x -> {})));
@@ -43,7 +31,9 @@ class SnapshotFolderLostTest {
                 .snapshotEvery(Duration.ofMillis(200))
                 .durableIn(folder);
         try (var running = LocalJob.start(job, settings)) {
-            deleteAll(snapshots);
+            // One atomic step, because the job may be writing a snapshot.
+            Files.move(snapshots, folder.resolve("lost"));
+            numbers.finish();
             var failure = new AtomicReference<RuntimeException>();
             Awaitility.await().atMost(Duration.ofSeconds(60)).until(() -> {
                 running.failure().ifPresent(failure::set);
