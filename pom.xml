@@ -365,7 +365,7 @@
               <excludePackageNames>
                 dev.gyre.core.codec, dev.gyre.core.harness, dev.gyre.core.health, dev.gyre.core.host.realtime,
                 dev.gyre.core.loop, dev.gyre.core.page, dev.gyre.core.types, dev.gyre.formats.mapping,
-                dev.gyre.raft.admin, dev.gyre.raft.engine,
+                dev.gyre.raft.admin, dev.gyre.raft.engine, dev.gyre.stream.monitor,
                 dev.gyre.stream.node, dev.gyre.stream.routes, dev.gyre.stream.rows, dev.gyre.stream.state
               </excludePackageNames>
             </configuration>

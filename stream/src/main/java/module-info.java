@@ -29,6 +29,8 @@ module dev.gyre.stream {
     exports dev.gyre.stream.writeahead;
     exports dev.gyre.stream.routes to
             dev.gyre.maelstrom;
+    exports dev.gyre.stream.monitor to
+            dev.gyre.maelstrom;
     exports dev.gyre.stream.node to
             dev.gyre.maelstrom;
     exports dev.gyre.stream.rows to
@@ -46,6 +48,8 @@ module dev.gyre.stream {
     opens dev.gyre.stream.manifest to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.metrics to
+            com.fasterxml.jackson.databind;
+    opens dev.gyre.stream.monitor to
             com.fasterxml.jackson.databind;
     opens dev.gyre.stream.node to
             com.fasterxml.jackson.databind;

@@ -176,6 +176,7 @@ class LayersTest {
                 "local",
                 "routes",
                 "node",
+                "monitor",
                 "handle",
                 "lookup",
                 "query",

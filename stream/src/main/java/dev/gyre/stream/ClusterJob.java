@@ -15,13 +15,14 @@ import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.stream.lookup.QueryService;
 import dev.gyre.stream.metrics.JobMetrics;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobConsole;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobFlags;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.node.JobRouter;
-import dev.gyre.stream.node.JobSettings;
 import dev.gyre.stream.node.MembershipAdminMessage;
 import dev.gyre.stream.node.MembershipAdminService;
 import dev.gyre.stream.query.Query;
@@ -174,7 +175,7 @@ public final class ClusterJob {
                     links,
                     snapshots,
                     snapshotFolder,
-                    JobSettings.RESTARTS);
+                    JobNodeSettings.RESTARTS);
         }
 
         /**
@@ -355,7 +356,7 @@ public final class ClusterJob {
                 NodeContext<JobMessage, JobNode.Signal> node, RaftGroups<?> groups, MembershipAdminService membership) {
             job.checkInitialValues();
             job.warnOfSnapshotsInMemory(settings.snapshotFolder());
-            var nodeSettings = new JobSettings(
+            var nodeSettings = new JobNodeSettings(
                     job.plan(),
                     job.types(),
                     settings.control(flags),
@@ -364,10 +365,10 @@ public final class ClusterJob {
                     settings.controllers(),
                     settings.stores(job, groupSuffix),
                     () -> {},
-                    new JobSettings.Watcher() {},
+                    new JobNodeSettings.Watcher() {},
                     TransportMode.OverLinks.asBytes(settings.links(), job.plan(), job.types()),
-                    JobSettings.PORTION_BYTES,
-                    false,
+                    JobNodeSettings.PORTION_BYTES,
+                    Deployment.CLUSTER,
                     settings.restarts());
             var otherGroups = groups.names();
             var jobNode = new JobNode(node, nodeSettings, groups, JobNode.GROUP + groupSuffix, flags)

@@ -26,9 +26,10 @@ import dev.gyre.stream.local.Milestone;
 import dev.gyre.stream.local.RehearsalLoad;
 import dev.gyre.stream.local.SnapshotCheck;
 import dev.gyre.stream.metrics.JobMetrics;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.node.NodeHandle;
 import dev.gyre.stream.node.StatusRecord;
 import dev.gyre.stream.query.Query;
@@ -197,7 +198,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
                 Optional<Path> snapshots,
                 Optional<Duration> snapshotInterval,
                 Optional<Path> data) {
-            this(workers, maxWorkers, snapshots, snapshotInterval, data, JobSettings.RESTARTS);
+            this(workers, maxWorkers, snapshots, snapshotInterval, data, JobNodeSettings.RESTARTS);
         }
 
         /**
@@ -312,7 +313,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
         // Start the leader last: a node that it cannot reach at first is not contacted again for seconds.
         for (var id : host.nodeIds().reversed()) {
             var loop = new NodeExecutor(id, host.sender(id, JobMessage.class));
-            var nodeSettings = new JobSettings(
+            var nodeSettings = new JobNodeSettings(
                     job.plan(),
                     job.types(),
                     settings.control(),
@@ -323,8 +324,8 @@ public final class LocalJob implements JobHandle, AutoCloseable {
                     loop::run,
                     lifecycle.watcher(id.equals(LEADER)),
                     new TransportMode.Direct(),
-                    JobSettings.PORTION_BYTES,
-                    true,
+                    JobNodeSettings.PORTION_BYTES,
+                    Deployment.LOCAL,
                     settings.restarts);
             ServiceFactory<JobMessage, JobNode.Signal> factory = node -> {
                 var jobNode = new JobNode(node, nodeSettings)

@@ -15,7 +15,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.stream.io.Sinks;
-import dev.gyre.stream.node.Diagnosis;
+import dev.gyre.stream.monitor.Diagnosis;
 import dev.gyre.stream.routes.JobRoute;
 import dev.gyre.stream.routes.RouteMessage;
 import dev.gyre.stream.routes.RouteReply;

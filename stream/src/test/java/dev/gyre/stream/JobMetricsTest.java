@@ -12,7 +12,7 @@ import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.metrics.OperatorMetrics;
-import dev.gyre.stream.node.MetricsGraph;
+import dev.gyre.stream.monitor.MetricsGraph;
 import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.exchange.Assignment;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.Replicas;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
@@ -99,11 +99,11 @@ final class JobWorld {
     }
 
     /** Returns a watcher that checks the events of one incarnation of a node. */
-    JobSettings.Watcher watcher(String node) {
+    JobNodeSettings.Watcher watcher(String node) {
         long[] last = {0};
         var told = new ArrayList<Decided>();
         decided.put(node, told);
-        return new JobSettings.Watcher() {
+        return new JobNodeSettings.Watcher() {
             @Override
             public void decided(long term, Decision decision) {
                 told.add(new Decided(term, decision));

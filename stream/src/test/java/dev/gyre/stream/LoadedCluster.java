@@ -17,9 +17,10 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.metrics.JobMetrics;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.testing.CommittedOutput;
 import dev.gyre.stream.transport.TransportMode;
@@ -127,7 +128,7 @@ final class LoadedCluster {
                 Duration.ofMinutes(2),
                 Duration.ofMillis(250),
                 1);
-        var settings = new JobSettings(
+        var settings = new JobNodeSettings(
                 job.plan(),
                 job.types(),
                 control,
@@ -136,11 +137,11 @@ final class LoadedCluster {
                 3,
                 ReplicatedSnapshots.stores(ReplicatedSnapshots.Settings.defaults()),
                 () -> {},
-                new JobSettings.Watcher() {},
+                new JobNodeSettings.Watcher() {},
                 TransportMode.OverLinks.asBytes(LinkSettings.defaults(), job.plan(), job.types()),
-                JobSettings.PORTION_BYTES,
-                false,
-                JobSettings.RESTARTS);
+                JobNodeSettings.PORTION_BYTES,
+                Deployment.CLUSTER,
+                JobNodeSettings.RESTARTS);
         var service = new JobNode(cpu.context(), settings).autoscaled(autoscaler);
         nodes.put(node.nodeId(), service);
         return (event, network) -> {

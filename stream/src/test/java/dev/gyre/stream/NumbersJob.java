@@ -10,9 +10,10 @@ import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.TransportMode;
 import java.time.Duration;
@@ -130,7 +131,7 @@ final class NumbersJob {
             TransportMode carriage) {
         return new JobNode(
                 context,
-                new JobSettings(
+                new JobNodeSettings(
                         job.plan(),
                         job.types(),
                         control,
@@ -142,8 +143,8 @@ final class NumbersJob {
                         world().watcher(context.nodeId()),
                         carriage,
                         portionBytes(context.nodeId()),
-                        false,
-                        JobSettings.RESTARTS));
+                        Deployment.CLUSTER,
+                        JobNodeSettings.RESTARTS));
     }
 
     /**
@@ -151,7 +152,7 @@ final class NumbersJob {
      * they are written.
      */
     private static int portionBytes(String node) {
-        return node.hashCode() % 2 == 0 ? 1 : JobSettings.PORTION_BYTES;
+        return node.hashCode() % 2 == 0 ? 1 : JobNodeSettings.PORTION_BYTES;
     }
 
     /** Throws if a number does not follow the last one of its era and partition, however long ago that was. */

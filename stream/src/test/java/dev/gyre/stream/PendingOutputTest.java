@@ -16,7 +16,7 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import java.time.Duration;
@@ -150,14 +150,14 @@ class PendingOutputTest {
         var timing = Timing.of(Duration.ofSeconds(6), Duration.ofSeconds(9), Duration.ofSeconds(2));
         var storeCompletions = new ArrayDeque<Runnable>();
         var stores = SnapshotStores.of(new MemorySnapshots().store(storeCompletions::add));
-        var watcher = new JobSettings.Watcher() {
+        var watcher = new JobNodeSettings.Watcher() {
             @Override
             public void snapshotCommitted(long snapshot) {
                 snapshots.add(snapshot);
             }
         };
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
-                node, new JobSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher));
+                node, new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher));
         var length = Duration.ofSeconds(10);
         var inTime = new AtomicLong();
         Simulation.of(JobMessage.class, factory)

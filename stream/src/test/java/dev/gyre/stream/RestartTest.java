@@ -15,7 +15,7 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.testsupport.Slow;
@@ -115,7 +115,7 @@ class RestartTest {
                         .discard());
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 ofItsProcess(node, firstNanosOfStart.applyAsLong(starts)),
-                new JobSettings(
+                new JobNodeSettings(
                         job.plan(),
                         job.types(),
                         CONTROL,
@@ -124,7 +124,7 @@ class RestartTest {
                         1,
                         SnapshotStores.of(snapshots.store(Runnable::run)),
                         () -> {},
-                        new JobSettings.Watcher() {}));
+                        new JobNodeSettings.Watcher() {}));
         return Simulation.of(JobMessage.class, factory)
                 .nodes(NODES.size())
                 .latency(Latency.constant(Duration.ofMillis(1)))

@@ -23,7 +23,7 @@ import dev.gyre.stream.io.UnsyncedFiles;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.testsupport.Seeds;
@@ -128,14 +128,14 @@ class RollingJobTest {
         var timing = Timing.of(Duration.ofSeconds(6), Duration.ofSeconds(9), Duration.ofSeconds(2));
         var stores = SnapshotStores.of(new MemorySnapshots().store(Runnable::run));
         var snapshots = new AtomicLong();
-        var watcher = new JobSettings.Watcher() {
+        var watcher = new JobNodeSettings.Watcher() {
             @Override
             public void snapshotCommitted(long snapshot) {
                 snapshots.set(snapshot);
             }
         };
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
-                node, new JobSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher));
+                node, new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher));
         var length = Duration.ofMinutes(61);
         Simulation.of(JobMessage.class, factory)
                 .nodes(1)

@@ -15,7 +15,7 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import java.time.Duration;
@@ -71,7 +71,7 @@ class SlowRestoreTest {
                 Job.named("names", 64, flow -> flow.source("names", new Names()).sink("read", Sinks.collecting(read)));
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 node,
-                new JobSettings(
+                new JobNodeSettings(
                         job.plan(),
                         job.types(),
                         new ControlSettings(
@@ -88,7 +88,7 @@ class SlowRestoreTest {
                         1,
                         SnapshotStores.of(snapshots.store(task -> later.accept(task))),
                         () -> {},
-                        new JobSettings.Watcher() {
+                        new JobNodeSettings.Watcher() {
                             @Override
                             public void stopped(boolean isComplete) {
                                 completions++;

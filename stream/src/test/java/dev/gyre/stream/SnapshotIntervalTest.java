@@ -13,7 +13,7 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.testsupport.Slow;
@@ -62,7 +62,7 @@ class SnapshotIntervalTest {
         }
     }
 
-    private final class Counting implements JobSettings.Watcher {
+    private final class Counting implements JobNodeSettings.Watcher {
         @Override
         public void snapshotCommitted(long snapshot) {
             committed.add(snapshot);
@@ -86,7 +86,7 @@ class SnapshotIntervalTest {
         var snapshots = new MemorySnapshots();
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
                 node,
-                new JobSettings(
+                new JobNodeSettings(
                         job.plan(),
                         job.types(),
                         control,

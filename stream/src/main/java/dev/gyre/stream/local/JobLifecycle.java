@@ -8,8 +8,8 @@ import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.metrics.JobMetrics;
-import dev.gyre.stream.node.JobSettings;
-import dev.gyre.stream.node.MetricsBoard;
+import dev.gyre.stream.monitor.MetricsBoard;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.stage.OperatorNotice;
 import java.time.Duration;
 import java.util.Collection;
@@ -88,7 +88,7 @@ public final class JobLifecycle {
     }
 
     /** Returns the watcher for one node. Only the leader's follows the job's phase, because the others lag behind. */
-    public JobSettings.Watcher watcher(boolean isLeader) {
+    public JobNodeSettings.Watcher watcher(boolean isLeader) {
         return isLeader ? new LeaderWatcher() : new WorkerWatcher();
     }
 
@@ -203,7 +203,7 @@ public final class JobLifecycle {
         completed.reach();
     }
 
-    private class WorkerWatcher implements JobSettings.Watcher {
+    private class WorkerWatcher implements JobNodeSettings.Watcher {
         @Override
         public Collection<List<OperatorNotice>> shareNotices(int worker, List<OperatorNotice> latest) {
             notices.put(worker, latest);

@@ -10,6 +10,8 @@ import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.metrics.Recommendation;
+import dev.gyre.stream.monitor.JobMonitor;
+import dev.gyre.stream.monitor.WorkerMonitor;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;

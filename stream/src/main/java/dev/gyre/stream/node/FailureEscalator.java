@@ -5,6 +5,7 @@ import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.stream.checkpoint.UnreadableSnapshot;
+import dev.gyre.stream.monitor.WorkerMonitor;
 import dev.gyre.stream.operator.FailedRecordSkipper;
 import java.util.Objects;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>After a transient failure the coordinator starts a new generation from the last snapshot. A failure is permanent
  * if it is a {@link PermanentFailure}, if records cannot be serialized, if stored data is corrupt, or if more than
- * {@link JobSettings#restarts} generations have failed at this node without a snapshot being committed in between.
+ * {@link JobNodeSettings#restarts} generations have failed at this node without a snapshot being committed in between.
  */
 final class FailureEscalator {
     /**
@@ -43,15 +44,17 @@ final class FailureEscalator {
     private static final Logger log = LoggerFactory.getLogger(FailureEscalator.class);
 
     private final String node;
-    private final JobSettings settings;
+    private final JobNodeSettings settings;
+    private final Deployment deployment;
     private final ReportSender reports;
     private final WorkerMonitor monitor;
     /** The number of generations that have failed at this node since the last committed snapshot. */
     private int failuresSinceSnapshot;
 
-    FailureEscalator(String node, JobSettings settings, ReportSender reports, WorkerMonitor monitor) {
+    FailureEscalator(String node, JobNodeSettings settings, Deployment deployment, ReportSender reports, WorkerMonitor monitor) {
         this.node = node;
         this.settings = settings;
+        this.deployment = deployment;
         this.reports = reports;
         this.monitor = monitor;
     }
@@ -92,8 +95,7 @@ final class FailureEscalator {
                     unserializable));
         }
         if (thrown instanceof UnreadableSnapshot snapshot && snapshot.isLost()) {
-            // A cluster's snapshot folder may be on a file server that will be mounted again.
-            long tries = settings.restarts() * (settings.startsTogether() ? 1L : OUTAGE_FACTOR);
+            long tries = settings.restarts() * (deployment.mayRegainSnapshots() ? OUTAGE_FACTOR : 1L);
             return ++failuresSinceSnapshot <= tries ? Optional.empty() : Optional.of(snapshot.toPermanentFailure());
         }
         return OperatorFailure.in(thrown).flatMap(failure -> {

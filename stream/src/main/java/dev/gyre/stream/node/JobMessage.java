@@ -9,6 +9,7 @@ import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Solicitation;
+import dev.gyre.stream.monitor.MetricsReport;
 import dev.gyre.stream.transport.Frame;
 import java.util.Optional;
 

@@ -10,7 +10,6 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
-import dev.gyre.core.Timer;
 import dev.gyre.core.health.Health;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftGroups;
@@ -24,26 +23,26 @@ import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.checkpoint.PartChecks;
 import dev.gyre.stream.checkpoint.SnapshotParts;
 import dev.gyre.stream.checkpoint.SnapshotRouter;
-import dev.gyre.stream.control.Announcement;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlInput;
 import dev.gyre.stream.control.ControlInput.ProposalOutcome;
-import dev.gyre.stream.control.ControlOutput;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Coordinator;
 import dev.gyre.stream.control.JobPhase;
-import dev.gyre.stream.control.Observation;
-import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Savepoint;
-import dev.gyre.stream.control.Solicitation;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.graph.KeyOrder;
 import dev.gyre.stream.graph.Lookups;
 import dev.gyre.stream.lookup.StateQueries;
 import dev.gyre.stream.metrics.JobMetrics;
+import dev.gyre.stream.monitor.Diagnosis;
+import dev.gyre.stream.monitor.JobLog;
+import dev.gyre.stream.monitor.JobMonitor;
+import dev.gyre.stream.monitor.MetricsGraph;
+import dev.gyre.stream.monitor.SnapshotWatch;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.FrameTransport;
 import java.time.Duration;
@@ -51,7 +50,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,9 +68,6 @@ import org.slf4j.LoggerFactory;
 public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private static final Logger log = LoggerFactory.getLogger(JobNode.class);
 
-    /** The time between two attempts to pass on the leadership, during each of which the job decides nothing. */
-    private static final Duration HAND_OVER_PAUSE = Duration.ofSeconds(5);
-
     /** The number of ticks per heartbeat timeout. */
     private static final int TICKS_PER_TIMEOUT = 16;
 
@@ -80,15 +75,15 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     public static final String GROUP = "job";
 
     private final NodeContext<JobMessage, Signal> node;
-    private final JobSettings settings;
+    private final JobNodeSettings settings;
     private final RaftService<ControlEntry> raft;
     private final ControlState state;
     private final Coordinator coordinator;
     private final SnapshotRouter stores;
     private final SnapshotParts parts;
-    private final PartChecks partChecks;
     private final WorkerSupervisor supervisor;
-    private final StartupMembership startupMembership;
+    private final Deployment deployment;
+    private final CoordinatorConnection connection;
     private final RequestTracker requests;
     private final SavepointWriter savepoints;
     private final StateQueries queries;
@@ -97,18 +92,13 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final JobMonitor monitor;
     private final MetricsGraph graph;
     private Optional<AutoscaleDriver> autoscaler = Optional.empty();
-    private final LeaderWatch leaderWatch;
     private final Drains drains;
     private final NodeHealth health;
     private final SnapshotWatch snapshotWatch;
     private final StopWaiters stopWaiters;
-    private Optional<String> leader = Optional.empty();
-    private long handOverAtNanos;
     private boolean isReadPending;
     private boolean isRefused;
     private boolean isRetryScheduled;
-    private long coordinatorDeadlineNanos = Long.MAX_VALUE;
-    private @Nullable Timer coordinatorTimer;
 
     /** The timers and local events of a {@link JobNode}. */
     public sealed interface Signal {
@@ -135,7 +125,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     }
 
     /** Creates the service for a node that has no other Raft groups. */
-    public JobNode(NodeContext<JobMessage, Signal> node, JobSettings settings) {
+    public JobNode(NodeContext<JobMessage, Signal> node, JobNodeSettings settings) {
         this(node, settings, RaftGroups.embed(node));
     }
 
@@ -144,7 +134,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      *
      * @param groups the node's Raft groups, to which the job's group is added
      */
-    public JobNode(NodeContext<JobMessage, Signal> node, JobSettings settings, RaftGroups<?> groups) {
+    public JobNode(NodeContext<JobMessage, Signal> node, JobNodeSettings settings, RaftGroups<?> groups) {
         this(node, settings, groups, GROUP, JobFlags.NONE);
     }
 
@@ -156,7 +146,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      */
     public JobNode(
             NodeContext<JobMessage, Signal> node,
-            JobSettings settings,
+            JobNodeSettings settings,
             RaftGroups<?> groups,
             String group,
             JobFlags flags) {
@@ -164,14 +154,13 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.settings = settings;
         node.requireRoles(JobRouter::roleOf);
         this.state = new ControlState(settings.plan().groups());
-        this.requests = new RequestTracker(state, this::forward);
-        this.startupMembership = new StartupMembership(node, settings);
-        this.coordinator = new Coordinator(state, settings.control(), startupMembership.together());
+        this.deployment = settings.deployment().create(node, settings, state, group);
+        this.coordinator = new Coordinator(state, settings.control(), deployment.together());
         coordinator.nameCluster(node.random().nextLong());
         if (KeyOrder.isKeptIn(settings.plan()) || Lookups.areIn(settings.plan())) {
             coordinator.repeatFinalSnapshot();
         }
-        this.jobLog = new JobLog(log, node.nodeId(), this::nodes, state, settings.startsTogether());
+        this.jobLog = deployment.jobLog(log);
         this.initialSavepoint = new InitialSavepoint(node.nodeId(), state);
         var defaults = RaftSettings.defaults();
         var members = flags.initialMembers(node.nodeId(), node.nodeIds(), settings.controllers());
@@ -181,10 +170,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 .settings(new RaftSettings(
                         settings.timing(), defaults.limits(), defaults.compaction(), defaults.leaseDrift()));
         var withStorage = settings.isDurable() ? options : options.inMemory();
-        // Nodes that share a process never lose their disks separately, so they need no admission of empty disks.
-        this.raft = groups.in(node)
-                .add(settings.startsTogether() ? withStorage : withStorage.admitting(), Signal.Decided::new);
-        var numbered = new NodesView<>(node, this::nodes);
+        this.raft = groups.in(node).add(deployment.adapt(withStorage), Signal.Decided::new);
+        var numbered = new NodesView<>(node, deployment::nodes);
         var home = new SnapshotStores.Home(numbered, groups, members, settings.timing(), settings.isDurable());
         this.stores = new SnapshotRouter(
                 settings.stores(),
@@ -194,31 +181,26 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 () -> coordinate(new ControlInput.Tick()),
                 settings.watcher()::failed);
         coordinator.passThrough(stores.gate());
-        this.handOverAtNanos = node.nowNanos();
-        this.parts = new SnapshotParts(stores, this::workerId);
-        this.partChecks = new PartChecks(parts, stores::isInBucket, node::nowNanos);
-        this.savepoints = new SavepointWriter(numbered, state, stores, settings.startsTogether(), this::ask);
+        this.parts = new SnapshotParts(stores, deployment::workerId);
+        this.savepoints = new SavepointWriter(numbered, state, stores, deployment.allowsAnyServer(), this::ask);
         this.queries = new StateQueries(
                 settings.plan(), settings.types(), this::latestSnapshot, node::background, node.memoryBytes());
-        this.monitor = new JobMonitor(numbered, settings, state, this::workerId, this::isLeader);
+        this.monitor = new JobMonitor(
+                numbered,
+                settings.plan(),
+                settings.control().heartbeatTimeout(),
+                deployment.sharedBoard(),
+                state,
+                deployment::workerId,
+                this::isLeader);
+        var partChecks = new PartChecks(parts, stores::isInBucket, node::nowNanos);
+        this.connection = new CoordinatorConnection(node, deployment, coordinator, raft, partChecks, monitor);
+        this.requests = new RequestTracker(state, connection::forward);
         this.graph = new MetricsGraph(settings.plan());
         this.supervisor = new WorkerSupervisor(
-                numbered,
-                settings,
-                flags.version(),
-                parts,
-                stores::tryLocation,
-                state,
-                monitor.worker(),
-                this::sendReport,
-                observation -> sendObservation(workerId(), observation),
-                this::sendAnnouncement,
-                delay -> node.timers().after(delay, new Signal.Turn()),
-                () -> node.timers().after(Duration.ZERO, new Signal.Carry()));
+                numbered, settings, deployment, flags.version(), parts, stores, state, monitor.worker(), connection);
         node.timers().every(settings.control().heartbeatTimeout().dividedBy(TICKS_PER_TIMEOUT), new Signal.Tick());
-        this.leaderWatch = new LeaderWatch(
-                node::nowNanos, settings.timing(), settings.control().heartbeatTimeout());
-        this.drains = new Drains(state, this::sendObservation);
+        this.drains = new Drains(state, connection::observe);
         this.snapshotWatch = new SnapshotWatch(
                 settings.plan().manifest().job(),
                 state,
@@ -226,14 +208,12 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 Health.of(node).addGroup(group + "/snapshots"),
                 stores::pollWriting,
                 monitor.worker()::progressTowards,
-                observation -> sendObservation(workerId(), observation));
-        this.health = new NodeHealth(node, group, state, supervisor, leaderWatch);
+                connection::observe);
+        this.health = new NodeHealth(node, state);
         this.stopWaiters = new StopWaiters(
                 () -> hasQuorum() && (state.phase() == JobPhase.SUSPENDED || state.phase() == JobPhase.COMPLETE));
-        if (!settings.startsTogether()) {
-            health.update();
-            groups.beforeShutdown(new DrainTask(flags.drainTimeout()));
-        }
+        deployment.updateReadiness(supervisor);
+        deployment.drainAtShutdown(groups, new DrainTask(flags.drainTimeout()));
     }
 
     /** The drain of a node that shuts down gracefully. */
@@ -267,24 +247,14 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     public Promise<Boolean> drain() {
         supervisor.leave();
         watchLeader();
-        health.update();
-        return supervisor.isRegistered() ? drains.drain(workerId()) : Promise.of(new Outcome.Ok<>(true));
+        deployment.updateReadiness(supervisor);
+        return supervisor.isRegistered() ? drains.drain(deployment.workerId()) : Promise.of(new Outcome.Ok<>(true));
     }
 
     /** Moves the work of a node that is about to be removed, if it has any. The promise is that of {@link #drain()}. */
     Promise<Boolean> relieve(String other) {
         int worker = state.nodes().indexOf(other);
         return state.takesPart(worker) ? drains.drain(worker) : Promise.of(new Outcome.Ok<>(true));
-    }
-
-    /** Returns the nodes in the order of their worker numbers, which a cluster keeps in its log. */
-    private List<String> nodes() {
-        return settings.startsTogether() ? node.nodeIds() : state.nodes();
-    }
-
-    /** Returns the number of this node's worker, or -1 until the log has given it one. */
-    private int workerId() {
-        return nodes().indexOf(node.nodeId());
     }
 
     String nameOf(int worker) {
@@ -297,7 +267,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
 
     /** Returns whether this node has caught up with a leader, and has not lost touch with the majority since. */
     boolean hasQuorum() {
-        return settings.startsTogether() || health.isolation().isEmpty();
+        return deployment.isolation(supervisor).isEmpty();
     }
 
     @Override
@@ -320,11 +290,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     parts.tick(state, node.nowNanos());
                 }
                 stopWaiters.update(node.nowNanos());
-                if (!settings.startsTogether()) {
-                    drains.repeat(leaderWatch.hasQuorum());
-                    handOverIfOutdated();
-                    health.update();
+                drains.repeat(deployment.hearsLeader());
+                if (isLeader() && stores.gate().notice().isPresent()) {
+                    deployment.handOverIfOutdated(raft);
                 }
+                deployment.updateReadiness(supervisor);
                 coordinate(new ControlInput.Tick());
             }
             case Event.Signal(Signal.Due()) -> coordinate(new ControlInput.Tick());
@@ -342,23 +312,23 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             case JobMessage.Framed(var from, var frame) ->
                 supervisor.transport().receiveFrame(message.src(), from, frame);
             case JobMessage.Linked(var link) -> {
-                coordinator.sawTraffic(nodes().indexOf(message.src()), node.nowNanos());
+                coordinator.sawTraffic(deployment.nodes().indexOf(message.src()), node.nowNanos());
                 supervisor.transport().receiveLinkMessage(message.src(), link);
             }
             case JobMessage.Reported(var worker, var report, var sources) -> {
                 if (isMember(message.src())) {
                     sources.ifPresent(own -> monitor.receiveFromWorker(worker, own));
-                    reported(worker, report);
+                    connection.reported(worker, report);
                 }
             }
             case JobMessage.Observed(var worker, var observation) -> {
                 if (isMember(message.src())) {
-                    carryOut(coordinator.observe(worker, observation, node.nowNanos()));
+                    connection.carryOut(coordinator.observe(worker, observation, node.nowNanos()));
                 }
             }
             case JobMessage.Announced(var worker, var announcement) -> {
                 if (isMember(message.src())) {
-                    carryOut(coordinator.announce(worker, announcement, node.nowNanos()));
+                    connection.carryOut(coordinator.announce(worker, announcement, node.nowNanos()));
                 }
             }
             case JobMessage.Solicited(var solicitation, var notice, var sources) -> {
@@ -448,13 +418,13 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     /** Returns the status in the form that the coordinator has, with this node's notices. */
     Answer.Standing standing(String request) {
         watchLeader();
-        var isolation = health.isolation().filter(notice -> !settings.startsTogether());
+        var isolation = deployment.isolation(supervisor);
         if (isolation.isPresent()) {
             return isolatedStatus(request, isolation.get());
         }
 
         var output = coordinator.step(new ControlInput.Requested(new Request.Status(request)), node.nowNanos());
-        carryOut(output);
+        connection.carryOut(output);
         return output.answers().stream()
                 .filter(answer ->
                         answer instanceof Answer.Standing && answer.request().equals(request))
@@ -532,14 +502,13 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
 
     /** Returns the numbers of the workers at some nodes, or an error if one of them is unknown. */
     Outcome<List<Integer>> numbersOf(List<String> names) {
-        var known = nodes();
+        var known = deployment.nodes();
         for (var name : names) {
             if (!known.contains(name)) {
                 return new Outcome.Failed<>(new RpcError(
                         hasQuorum() ? ErrorCode.NODE_NOT_FOUND : ErrorCode.TEMPORARILY_UNAVAILABLE,
                         name + " is not a node of this job as " + node.nodeId() + " knows it: "
-                                + (settings.startsTogether() ? "" : "add it with add_node, or ") + "specify some of "
-                                + known));
+                                + deployment.adviceOnUnknownNode()));
             }
         }
         return new Outcome.Ok<>(names.stream().map(known::indexOf).distinct().toList());
@@ -551,32 +520,20 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     }
 
     private void retryRequests() {
-        requests.retry(leader, node.nowNanos());
+        requests.retry(connection.leader(), node.nowNanos());
         if (!requests.isEmpty() && !isRetryScheduled) {
             isRetryScheduled = true;
             node.timers().after(RequestTracker.RETRY_INTERVAL, new Signal.Pursue());
         }
     }
 
-    private void forward(String leaderId, Request request) {
-        if (leaderId.equals(node.nodeId())) {
-            coordinate(new ControlInput.Requested(request));
-        } else {
-            node.network().send(leaderId, new JobMessage.Asked(request));
-        }
-    }
-
     /** Returns the leader of the job's Raft group, if this node knows one. */
     public Optional<String> leader() {
-        return leader.filter(id -> settings.startsTogether() || id.equals(node.nodeId()) || leaderWatch.hasQuorum());
+        return connection.reachableLeader();
     }
 
     private void watchLeader() {
-        if (!settings.startsTogether()
-                && leader.isPresent()
-                && (isLeader() || raft.liveMembers().contains(leader.get()))) {
-            leaderWatch.heard();
-        }
+        connection.leader().ifPresent(id -> deployment.watchLeader(id, raft));
     }
 
     /**
@@ -584,51 +541,13 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      * because the peer reads its outcome from the log.
      */
     private void ask(Request request, Message<JobMessage> message) {
-        if (node.nodeIds().contains(message.src()) || nodes().contains(message.src())) {
+        if (node.nodeIds().contains(message.src()) || deployment.nodes().contains(message.src())) {
             coordinate(new ControlInput.Requested(request));
             return;
         }
         var network = node.network();
         Outcomes.reply(
                 network, message, ask(request), answer -> network.reply(message, new JobMessage.Answered(answer)));
-    }
-
-    /**
-     * Passes a report to the coordinator, after checking that any snapshot part that it names can be found from here.
-     */
-    private void reported(int worker, Report report) {
-        partChecks.verify(worker, report, verified -> coordinate(new ControlInput.Reported(worker, verified)));
-    }
-
-    /** Sends a report to the leader. Without a leader it is dropped; the next leader solicits it again. */
-    private void sendReport(Report report) {
-        if (leader().isEmpty()) {
-            return;
-        }
-        if (leader.get().equals(node.nodeId())) {
-            reported(supervisor.id(), report);
-        } else {
-            var sources = report instanceof Report.Alive ? monitor.reportForLeader() : Optional.<MetricsReport>empty();
-            node.network().send(leader.get(), new JobMessage.Reported(supervisor.id(), report, sources));
-        }
-    }
-
-    /** Sends an observation about a worker to the leader, like a report. */
-    private void sendObservation(int worker, Observation observation) {
-        if (isLeader()) {
-            carryOut(coordinator.observe(worker, observation, node.nowNanos()));
-        } else {
-            leader().ifPresent(id -> node.network().send(id, new JobMessage.Observed(worker, observation)));
-        }
-    }
-
-    /** Sends an announcement to the leader, like a report. */
-    private void sendAnnouncement(Announcement announcement) {
-        if (isLeader()) {
-            carryOut(coordinator.announce(workerId(), announcement, node.nowNanos()));
-        } else {
-            leader.ifPresent(id -> node.network().send(id, new JobMessage.Announced(workerId(), announcement)));
-        }
     }
 
     private void handleRaftEvent(RaftEvent<ControlEntry> event) {
@@ -643,7 +562,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     }
                     supervisor.apply(decision);
                     if (supervisor.hasBegun() && isLeader()) {
-                        startupMembership.apply(decision);
+                        deployment.decidedAsLeader(decision);
                     }
                     stores.apply(decision, supervisor.hasBegun(), isLeader());
                     parts.apply(decision, state, supervisor.hasBegun());
@@ -664,9 +583,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             case RaftEvent.ProposalUnknown<ControlEntry> unknown ->
                 coordinate(new ControlInput.ProposalEnded(ProposalOutcome.UNKNOWN));
             case RaftEvent.LeaderChanged(var role, var term, var newLeader) -> {
-                leader = newLeader;
+                connection.leaderChanged(newLeader);
                 watchLeader();
-                shareMembers();
+                deployment.shareMembers(raft, coordinator);
                 coordinate(role == RoleName.LEADER ? new ControlInput.Leads() : new ControlInput.Follows());
                 beginWhenCaughtUp();
                 supervisor.repeat();
@@ -679,7 +598,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 drains.stateChanged();
                 coordinate(new ControlInput.StateChanged());
             }
-            case RaftEvent.MembershipChanged<ControlEntry> changed -> shareMembers();
+            case RaftEvent.MembershipChanged<ControlEntry> changed -> deployment.shareMembers(raft, coordinator);
         }
     }
 
@@ -688,7 +607,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      * start have been applied. Decisions replayed until then are history, and must not be carried out.
      */
     private void beginWhenCaughtUp() {
-        if (supervisor.hasBegun() || isRefused || isReadPending || leader.isEmpty() || workerId() < 0) {
+        if (supervisor.hasBegun() || isRefused || isReadPending || connection.leader().isEmpty() || deployment.workerId() < 0) {
             return;
         }
         isReadPending = true;
@@ -707,7 +626,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     }
 
     private boolean isLeader() {
-        return leader.equals(Optional.of(node.nodeId()));
+        return connection.isLeader();
     }
 
     /**
@@ -717,92 +636,13 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         return !raft.isRunning() || raft.status().core().membership().all().contains(id);
     }
 
-    /** Passes the members of a cluster to the coordinator, which gives each a worker number. */
-    private void shareMembers() {
-        if (!settings.startsTogether() && raft.isRunning()) {
-            coordinator.setNodes(
-                    node.nodeIds(), raft.status().core().membership().all());
-        }
-    }
-
-    /**
-     * Passes the leadership to a node with the job's program, if this one has another and cannot update the job's bucket. Only
-     * the nodes of a new program may have the credentials for its bucket.
-     */
-    private void handOverIfOutdated() {
-        if (!isLeader()
-                || stores.gate().notice().isEmpty()
-                || state.hasCurrentProgram(workerId())
-                || node.nowNanos() - handOverAtNanos < 0) {
-            return;
-        }
-        handOverAtNanos = node.nowNanos() + HAND_OVER_PAUSE.toNanos();
-        state.alive().stream()
-                .filter(state::hasCurrentProgram)
-                .map(this::nameOf)
-                .filter(id -> raft.liveMembers().contains(id))
-                .filter(raft.status().core().membership()::isVoter)
-                .findFirst()
-                .ifPresent(successor -> raft.transferLeadership(successor)
-                        .whenDone(outcome -> log.info(
-                                "{}: passing the leadership to {}, which runs the job's program: {}",
-                                node.nodeId(),
-                                successor,
-                                outcome)));
-    }
-
     private void reconcileMembers() {
         if (isLeader()) {
-            startupMembership.reconcile(raft);
+            deployment.reconcileMembers(raft);
         }
     }
 
     private void coordinate(ControlInput input) {
-        carryOut(coordinator.step(input, node.nowNanos()));
-    }
-
-    private void carryOut(ControlOutput output) {
-        output.propose().ifPresent(raft::propose);
-        if (output.read()) {
-            raft.read()
-                    .whenDone(outcome -> coordinate(
-                            outcome instanceof Outcome.Ok
-                                    ? new ControlInput.ReadDone()
-                                    : new ControlInput.ReadFailed()));
-        }
-        output.solicit().ifPresent(this::solicit);
-        output.notices().forEach(notice -> log.warn("{}: {}", node.nodeId(), notice));
-        scheduleCoordinator(output.wakeAt());
-    }
-
-    private void solicit(Solicitation solicitation) {
-        var sources = monitor.reportForFollowers();
-        for (int worker : solicitation.workers()) {
-            if (worker == supervisor.id()) {
-                node.signals().send(new Signal.Repeat());
-            } else if (worker < nodes().size()) {
-                node.network()
-                        .send(
-                                nodes().get(worker),
-                                new JobMessage.Solicited(solicitation, coordinator.notice(), sources));
-            }
-        }
-    }
-
-    /**
-     * Sets the coordinator's timer. An unchanged deadline is not set again, even if it has passed: the coordinator is
-     * then waiting for something other than time.
-     */
-    private void scheduleCoordinator(long atNanos) {
-        if (atNanos != coordinatorDeadlineNanos) {
-            coordinatorDeadlineNanos = atNanos;
-            if (coordinatorTimer != null) {
-                coordinatorTimer.cancel();
-            }
-            if (atNanos < Long.MAX_VALUE) {
-                coordinatorTimer =
-                        node.timers().after(Duration.ofNanos(Math.max(0, atNanos - node.nowNanos())), new Signal.Due());
-            }
-        }
+        connection.coordinate(input);
     }
 }

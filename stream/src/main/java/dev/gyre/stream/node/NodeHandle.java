@@ -8,6 +8,7 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.stream.handle.JobStatus;
 import dev.gyre.stream.metrics.JobMetrics;
+import dev.gyre.stream.monitor.Diagnosis;
 import dev.gyre.stream.query.Query;
 import dev.gyre.stream.query.QueryMessage;
 import dev.gyre.stream.query.QueryResult;

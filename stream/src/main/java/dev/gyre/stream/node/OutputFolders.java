@@ -3,14 +3,13 @@ package dev.gyre.stream.node;
 import dev.gyre.core.StorageException;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.ProgramDescription;
+import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.io.SharedFolders;
 import dev.gyre.stream.stage.ConnectorCalls;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.IntSupplier;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,25 +28,17 @@ final class OutputFolders {
 
     private final ProgramDescription program;
     private final ControlState state;
-    private final Supplier<List<String>> nodes;
-    private final IntSupplier workerId;
+    private final Deployment deployment;
     private final TreeMap<String, SharedFolders.Output> bySink = new TreeMap<>();
 
-    OutputFolders(
-            JobSettings settings,
-            ProgramDescription program,
-            ControlState state,
-            Supplier<List<String>> nodes,
-            IntSupplier workerId) {
+    OutputFolders(Plan plan, ProgramDescription program, ControlState state, Deployment deployment) {
         this.program = program;
         this.state = state;
-        this.nodes = nodes;
-        this.workerId = workerId;
-        for (var vertex : settings.plan().vertices()) {
-            if (!settings.startsTogether()
-                    && vertex.part() instanceof Vertex.Part.Writes(var sink, var onError, var maxFailedShare)) {
+        this.deployment = deployment;
+        for (var vertex : plan.vertices()) {
+            if (vertex.part() instanceof Vertex.Part.Writes(var sink, var onError, var maxFailedShare)) {
 
-                SharedFolders.output(sink).ifPresent(output -> bySink.put(vertex.name(), output));
+                deployment.folderToMark(sink).ifPresent(output -> bySink.put(vertex.name(), output));
             }
         }
     }
@@ -56,13 +47,13 @@ final class OutputFolders {
     void mark(long incarnation) {
         bySink.forEach((sink, output) -> {
             try {
-                if (!output.markOf(workerId.getAsInt()).equals(Optional.of(incarnation))) {
-                    output.mark(workerId.getAsInt(), incarnation);
+                if (!output.markOf(deployment.workerId()).equals(Optional.of(incarnation))) {
+                    output.mark(deployment.workerId(), incarnation);
                 }
             } catch (StorageException e) {
                 log.warn(
                         "{}: sink \"{}\" cannot use its folder: {}",
-                        nodes.get().get(workerId.getAsInt()),
+                        deployment.nodes().get(deployment.workerId()),
                         sink,
                         e.getMessage());
             }
@@ -78,18 +69,18 @@ final class OutputFolders {
         }
         workers.forEach(
                 worker -> leastMarks.put(worker, state.incarnation(worker).orElseThrow()));
-        leastMarks.remove(workerId.getAsInt());
+        leastMarks.remove(deployment.workerId());
         bySink.forEach((sink, output) ->
                 leastMarks.forEach((worker, least) -> ConnectorCalls.get(sink, () -> require(output, worker, least))));
     }
 
     private long require(SharedFolders.Output output, int worker, long leastMark) {
-        var other = worker < nodes.get().size() ? "node " + nodes.get().get(worker) : "worker " + worker;
+        var other = worker < deployment.nodes().size() ? "node " + deployment.nodes().get(worker) : "worker " + worker;
         return output.markOf(worker)
                 .filter(mark -> mark >= leastMark)
                 .orElseThrow(() -> new StorageException(
                         StorageException.Kind.FAILED,
-                        output.folder() + " at node " + nodes.get().get(workerId.getAsInt())
+                        output.folder() + " at node " + deployment.nodes().get(deployment.workerId())
                                 + " is not the folder to which " + other
                                 + " writes: it lacks that node's current "
                                 + output.file(worker).getFileName()

@@ -8,8 +8,8 @@ import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.control.PartitionOwner;
 import dev.gyre.stream.control.Report;
+import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
-import dev.gyre.stream.io.SharedFolders;
 import dev.gyre.stream.stage.ConnectorCalls;
 import dev.gyre.stream.stage.PartitionReaders;
 import dev.gyre.stream.worker.Worker;
@@ -60,24 +60,22 @@ final class PartitionDiscovery {
     private final Consumer<Observation> observations;
 
     PartitionDiscovery(
-            JobSettings settings,
+            Plan plan,
             ControlState state,
             String node,
-            IntSupplier workerId,
+            Deployment deployment,
             Consumer<Observation> observations) {
         this.state = state;
-        this.workerId = workerId;
+        this.workerId = deployment::workerId;
         this.observations = observations;
-        for (var stage : settings.plan().stages()) {
+        for (var stage : plan.stages()) {
             if (stage.root().part() instanceof Vertex.Part.Reads(var source)) {
                 sources.put(stage.root().name(), source);
             }
         }
-        if (!settings.startsTogether()) {
-            sources.forEach((name, source) -> SharedFolders.input(source)
-                    .ifPresent(files ->
-                            folders.put(name, new InputFolder(name, files, source.listedEvery(), node, state))));
-        }
+        sources.forEach((name, source) -> deployment
+                .folderToCompare(source)
+                .ifPresent(files -> folders.put(name, new InputFolder(name, files, source.listedEvery(), node, state))));
     }
 
     /** Forgets what an earlier worker of this node has listed, before a new one runs together with {@code workers}. */

@@ -53,7 +53,7 @@ final class SavepointWriter {
     private final NodeContext<JobMessage, ?> node;
     private final ControlState state;
     private final SnapshotRouter store;
-    private final boolean isLocal;
+    private final boolean allowsAnyServer;
     private final Function<Request, Promise<Answer>> job;
     private @Nullable Copy current;
 
@@ -61,12 +61,12 @@ final class SavepointWriter {
             NodeContext<JobMessage, ?> node,
             ControlState state,
             SnapshotRouter store,
-            boolean isLocal,
+            boolean allowsAnyServer,
             Function<Request, Promise<Answer>> job) {
         this.node = node;
         this.state = state;
         this.store = store;
-        this.isLocal = isLocal;
+        this.allowsAnyServer = allowsAnyServer;
         this.job = job;
     }
 
@@ -78,7 +78,7 @@ final class SavepointWriter {
                 + Long.toHexString(node.random().nextLong());
         SavepointOutput wanted;
         try {
-            wanted = SavepointOutput.of(folder, store.location(), isLocal, node::background);
+            wanted = SavepointOutput.of(folder, store.location(), allowsAnyServer, node::background);
         } catch (IllegalArgumentException e) {
             return refused(id, String.valueOf(e.getMessage()));
         }
@@ -100,7 +100,7 @@ final class SavepointWriter {
     Promise<Answer> delete(String id, String folder) {
         SavepointOutput savepoint;
         try {
-            savepoint = SavepointOutput.of(folder, store.location(), isLocal, node::background);
+            savepoint = SavepointOutput.of(folder, store.location(), allowsAnyServer, node::background);
         } catch (IllegalArgumentException e) {
             return refused(id, String.valueOf(e.getMessage()));
         }

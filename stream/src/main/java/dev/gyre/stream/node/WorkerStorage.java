@@ -14,13 +14,13 @@ import org.jspecify.annotations.Nullable;
 
 /** The lease of a node's worker on the job's state on disk. For a job with state on the heap, it does nothing. */
 final class WorkerStorage {
-    private final JobSettings settings;
+    private final JobNodeSettings settings;
     private final SnapshotStore store;
     private final Background background;
     private DiskState.@Nullable Lease lease;
     private Optional<DatabaseFiles> files = Optional.empty();
 
-    WorkerStorage(JobSettings settings, SnapshotStore store, Background background) {
+    WorkerStorage(JobNodeSettings settings, SnapshotStore store, Background background) {
         this.settings = settings;
         this.store = store;
         this.background = background;

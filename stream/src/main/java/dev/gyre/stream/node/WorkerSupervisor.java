@@ -1,13 +1,13 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.core.NodeContext;
-import dev.gyre.core.Promise;
 import dev.gyre.core.Timer;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import dev.gyre.stream.checkpoint.SnapshotParts;
+import dev.gyre.stream.checkpoint.SnapshotRouter;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.checkpoint.StateRestorer;
 import dev.gyre.stream.checkpoint.StoredSnapshot;
@@ -23,6 +23,8 @@ import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.exchange.Assignment;
+import dev.gyre.stream.monitor.WorkerMonitor;
+import dev.gyre.stream.node.JobNode.Signal;
 import dev.gyre.stream.state.HeapWatch;
 import dev.gyre.stream.state.NonInlinedCall;
 import dev.gyre.stream.transport.Frame;
@@ -56,20 +58,20 @@ import org.slf4j.LoggerFactory;
  * <p>Every call into the worker is {@linkplain #guarded guarded}: whatever user code throws ends the generation, never
  * the node. Frames of an older generation are dropped, and frames that arrive before their worker exists are buffered.
  */
-final class WorkerSupervisor implements FrameTransport.Receiver {
+final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.WorkerProgress {
     /** A restore that takes longer than this is mentioned in the status. */
     private static final Duration NOTABLE_RESTORE = Duration.ofSeconds(3);
 
     private static final Logger log = LoggerFactory.getLogger(WorkerSupervisor.class);
 
     private final NodeContext<JobMessage, ?> node;
-    private final JobSettings settings;
+    private final JobNodeSettings settings;
     private final ControlState state;
     private final ReportSender reports;
-    private final Consumer<Observation> observations;
+    private final CoordinatorConnection coordinator;
     private final ProgramDescription program;
     private final OutputFolders outputFolders;
-    private final Consumer<Announcement> announcements;
+    private final Deployment deployment;
     private final ProgramCheck programCheck;
     private final long heartbeatIntervalNanos;
     private final EarlyFrames earlyFrames = new EarlyFrames();
@@ -110,62 +112,55 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
      *
      * @param node lists the nodes in the order of their worker numbers
      * @param version the label of this node's program, if it has one
-     * @param coordinator sends a report to the leader
-     * @param locationTrial tries the location of snapshots that the node is configured with
-     * @param observations sends an observation to the leader
-     * @param announcements sends an announcement to the leader
-     * @param stepTimer has {@link #stepWorker} called after a delay
-     * @param transportTimer starts the timer of the {@linkplain FrameTransport.Context transport}
      */
     WorkerSupervisor(
-            NodeContext<JobMessage, ?> node,
-            JobSettings settings,
+            NodeContext<JobMessage, Signal> node,
+            JobNodeSettings settings,
+            Deployment deployment,
             Optional<String> version,
             SnapshotParts parts,
-            Supplier<Promise<?>> locationTrial,
+            SnapshotRouter stores,
             ControlState state,
             WorkerMonitor monitor,
-            Consumer<Report> coordinator,
-            Consumer<Observation> observations,
-            Consumer<Announcement> announcements,
-            Consumer<Duration> stepTimer,
-            Supplier<Timer> transportTimer) {
+            CoordinatorConnection coordinator) {
         this.node = node;
         this.settings = settings;
+        this.deployment = deployment;
+        this.coordinator = coordinator;
         this.state = state;
 
         this.heartbeatIntervalNanos = settings.control().heartbeatTimeout().toNanos() / 4;
-        this.reports = new ReportSender(this::id, coordinator);
-        this.failures = new FailureEscalator(node.nodeId(), settings, reports, monitor);
+        this.reports = new ReportSender(this::id, coordinator::report);
+        this.failures = new FailureEscalator(node.nodeId(), settings, deployment, reports, monitor);
         this.notices = new OperatorNotices(node.nodeId(), id(), settings.watcher()::shareNotices);
         this.program = ProgramFacts.of(settings.plan(), settings.stores().storeLocation(), version);
         this.incarnation = new WorkerIncarnation(state, this::id, program);
 
         this.heap = new HeapWatch(settings.types(), settings.plan().disk().isPresent());
         this.storage = new WorkerStorage(settings, parts.store(), node::background);
-        this.steps = new StepScheduler(node::nowNanos, stepTimer);
+        this.steps = new StepScheduler(node::nowNanos, delay -> node.timers().after(delay, new Signal.Turn()));
+        Supplier<Timer> transportTimer = () -> node.timers().after(Duration.ZERO, new Signal.Carry());
         this.transport = settings.transportMode()
                 .open(new FrameTransport.Context(node, new FrameSender(node), transportTimer, this));
-        this.discovery = new PartitionDiscovery(settings, state, node.nodeId(), this::id, observations);
+        this.discovery = new PartitionDiscovery(settings.plan(), state, node.nodeId(), deployment, coordinator::observe);
         this.monitor = monitor;
-        this.snapshotRequester = new SnapshotRequester(settings.control(), state, observations);
-        this.observations = observations;
-        this.outputFolders = new OutputFolders(settings, program, state, node::nodeIds, this::id);
+        this.snapshotRequester = new SnapshotRequester(settings.control(), state, coordinator::observe);
+        this.outputFolders = new OutputFolders(settings.plan(), program, state, deployment);
         this.parts = parts;
-        this.announcements = announcements;
         this.programCheck = new ProgramCheck(
                 settings.plan(),
                 state,
                 last -> StoredSnapshot.open(parts.storeToRestoreFrom(state, node), last),
-                locationTrial,
-                announcements);
+                stores::tryLocation,
+                coordinator::announce);
     }
 
     FrameTransport transport() {
         return transport;
     }
 
-    boolean hasBegun() {
+    @Override
+    public boolean hasBegun() {
         return incarnation.hasBegun();
     }
 
@@ -185,7 +180,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
             reports.sendOnce(new Report.Alive(id(), incarnation.number()));
             announceDifferences();
         } else if (!isLeaving) {
-            observations.accept(new Observation.Joining(incarnation.number(), program));
+            coordinator.observe(new Observation.Joining(incarnation.number(), program));
         }
     }
 
@@ -194,13 +189,13 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         if (worker != null && discovery.isLister()) {
             state.listedSources().stream()
                     .filter(source -> !discovery.has(source))
-                    .forEach(source -> announcements.accept(
+                    .forEach(source -> coordinator.announce(
                             new Announcement.LacksSource(incarnation.number(), generation, source)));
         }
         int workers = settings.control().workersToBegin();
         state.configuredWorkers().ifPresent(configured -> {
             if (configured != workers) {
-                announcements.accept(new Announcement.Configured(incarnation.number(), workers));
+                coordinator.announce(new Announcement.Configured(incarnation.number(), workers));
             }
             programCheck.runIfNeeded(id(), incarnation.number(), node.nowNanos());
         });
@@ -211,21 +206,24 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         isLeaving = true;
     }
 
-    boolean isLeaving() {
+    @Override
+    public boolean isLeaving() {
         return isLeaving;
     }
 
-    boolean hasUnsavedStart() {
+    @Override
+    public boolean hasUnsavedStart() {
         return worker != null && worker.hasUnsavedStart();
     }
 
-    boolean isRegistered() {
+    @Override
+    public boolean isRegistered() {
         return incarnation.isRegistered();
     }
 
-    /** Returns the number of this node's worker, or -1 until the log has given it one. */
-    int id() {
-        return node.nodeIds().indexOf(node.nodeId());
+    @Override
+    public int id() {
+        return deployment.workerId();
     }
 
     /** Schedules a step of the worker, if there is one. */
@@ -356,10 +354,9 @@ final class WorkerSupervisor implements FrameTransport.Receiver {
         }
     }
 
-    /** Measures the worker. The nodes of a process share the source objects, so only one asks for warnings. */
     private void measure() {
         if (worker != null) {
-            guarded(() -> monitor.sample(!settings.startsTogether() || discovery.isLister()));
+            guarded(() -> monitor.sample(deployment.asksSources()));
             updateNotices(); // at the end of the input too, so that the status of a completed job is final
         }
     }

@@ -6,6 +6,9 @@
  * leader. {@link dev.gyre.stream.node.JobConsole} and {@link dev.gyre.stream.node.MembershipAdminService} answer
  * clients.
  *
+ * <p>{@code CoordinatorConnection} is the way to the leader, and {@link dev.gyre.stream.node.Deployment} has everything in
+ * which local jobs and clusters differ.
+ *
  * <p>{@code ProgramFacts}, {@code InputFolder} and {@code OutputFolders} provide the checks that the nodes of a cluster run
  * the same program on the same folders.
  *

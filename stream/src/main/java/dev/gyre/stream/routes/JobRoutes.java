@@ -11,7 +11,7 @@ import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.metrics.JobMetrics;
-import dev.gyre.stream.node.Diagnosis;
+import dev.gyre.stream.monitor.Diagnosis;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.NodeHandle;

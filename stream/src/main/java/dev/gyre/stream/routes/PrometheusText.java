@@ -2,7 +2,7 @@ package dev.gyre.stream.routes;
 
 import dev.gyre.core.Monitoring;
 import dev.gyre.stream.metrics.JobMetrics;
-import dev.gyre.stream.node.JobMeters;
+import dev.gyre.stream.monitor.JobMeters;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;

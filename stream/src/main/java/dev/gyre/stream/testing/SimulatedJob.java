@@ -13,9 +13,10 @@ import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.transport.TransportMode;
 import java.time.Duration;
@@ -57,7 +58,7 @@ final class SimulatedJob {
         var built = job.get();
         jobName = built.name();
         Plan plan = built.plan().withSources((name, source) -> new PacedSource<>(name, source, pace, this::read));
-        var settings = new JobSettings(
+        var settings = new JobNodeSettings(
                 plan,
                 built.types(),
                 control(Math.max(1, node.nodeIds().size() - 1)),
@@ -66,16 +67,16 @@ final class SimulatedJob {
                 VOTERS,
                 ReplicatedSnapshots.stores(ReplicatedSnapshots.Settings.defaults()),
                 () -> {},
-                new JobSettings.Watcher() {
+                new JobNodeSettings.Watcher() {
                     @Override
                     public void failed(RuntimeException failure) {
                         lastFailure = Optional.of(failure);
                     }
                 },
                 TransportMode.OverLinks.asBytes(LinkSettings.defaults(), plan, built.types()),
-                JobSettings.PORTION_BYTES,
-                false,
-                JobSettings.RESTARTS);
+                JobNodeSettings.PORTION_BYTES,
+                Deployment.CLUSTER,
+                JobNodeSettings.RESTARTS);
         return new JobNode(node, settings).startingFrom(built.savepoint());
     }
 

@@ -10,9 +10,10 @@ import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.TransportMode;
 import java.lang.reflect.Proxy;
@@ -115,7 +116,7 @@ final class Processes {
                         method.getName().equals("nodeIds") ? ids : method.invoke(node, arguments));
     }
 
-    private JobSettings settings(Version version) {
+    private JobNodeSettings settings(Version version) {
         var job = life.isChanging()
                 ? jobs.computeIfAbsent(version.number(), number -> ReadingsJob.build(version, world))
                 : LifeJob.VERSIONS.get(layout);
@@ -128,7 +129,7 @@ final class Processes {
                 MILLISECOND.multipliedBy(2000),
                 MILLISECOND.multipliedBy(50),
                 2);
-        return new JobSettings(
+        return new JobNodeSettings(
                 job.plan(),
                 job.types(),
                 control,
@@ -141,13 +142,13 @@ final class Processes {
                 life.isLinked()
                         ? TransportMode.OverLinks.asBytes(LINKS, job.plan(), job.types())
                         : new TransportMode.Direct(),
-                JobSettings.PORTION_BYTES,
-                life.isOneProcess(),
-                JobSettings.RESTARTS);
+                JobNodeSettings.PORTION_BYTES,
+                life.isOneProcess() ? Deployment.LOCAL : Deployment.CLUSTER,
+                JobNodeSettings.RESTARTS);
     }
 
     /** A watcher that reports refusals, and fails the run on any other failure that the test did not inject. */
-    private record Watcher(Version version, Deployments deployments) implements JobSettings.Watcher {
+    private record Watcher(Version version, Deployments deployments) implements JobNodeSettings.Watcher {
         @Override
         public void failed(RuntimeException failure) {
             if (has(failure, World.OnPurpose.class)) {

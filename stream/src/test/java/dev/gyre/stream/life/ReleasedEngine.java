@@ -22,13 +22,15 @@ public final class ReleasedEngine extends URLClassLoader {
     private static final Path TESTS = Path.of("src/test/java/dev/gyre/stream");
 
     /** The replacements that make the simulation compile against the release. */
-    private static final Map<String, String> ADAPTATIONS = Map.of(
-            STREAM + "node.",
-            STREAM + "worker.",
-            STREAM + "transport.",
-            STREAM + "worker.",
-            "timestamps = timestamps.strict();",
-            "throw new AssertionError(\"the release has no strict mode\");");
+    private static final List<Map.Entry<String, String>> ADAPTATIONS = List.of(
+            Map.entry("import " + STREAM + "node.Deployment;", ""),
+            Map.entry(" ? Deployment.LOCAL : Deployment.CLUSTER", ""),
+            Map.entry("JobNodeSettings", "JobSettings"),
+            Map.entry(STREAM + "node.", STREAM + "worker."),
+            Map.entry(STREAM + "transport.", STREAM + "worker."),
+            Map.entry(
+                    "timestamps = timestamps.strict();",
+                    "throw new AssertionError(\"the release has no strict mode\");"));
 
     private ReleasedEngine(URL... classes) {
         super(classes, ReleasedEngine.class.getClassLoader());
@@ -65,7 +67,7 @@ public final class ReleasedEngine extends URLClassLoader {
         var adapted = new ArrayList<Path>();
         for (var original : originals) {
             var source = Files.readString(original);
-            for (var adaptation : ADAPTATIONS.entrySet()) {
+            for (var adaptation : ADAPTATIONS) {
                 source = source.replace(adaptation.getKey(), adaptation.getValue());
             }
             adapted.add(Files.writeString(folder.resolve(original.getFileName()), source));

@@ -27,6 +27,8 @@ import dev.gyre.stream.metrics.PartitionMetrics;
 import dev.gyre.stream.metrics.Recommendation;
 import dev.gyre.stream.metrics.StageMetrics;
 import dev.gyre.stream.metrics.WorkerMetrics;
+import dev.gyre.stream.monitor.Measurements;
+import dev.gyre.stream.monitor.MetricsReport;
 import dev.gyre.stream.transport.CachingFrameCodec;
 import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.JobFrameCodec;

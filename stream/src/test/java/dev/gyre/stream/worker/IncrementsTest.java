@@ -13,7 +13,7 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotSettings;
 import dev.gyre.stream.exchange.Assignment;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SnapshotPart;
@@ -62,7 +62,7 @@ class IncrementsTest {
     private final TreeMap<Integer, Here> workers = new TreeMap<>();
     private final List<SnapshotStore.Stored> parts = new ArrayList<>();
     private final TreeMap<Integer, List<String>> older = new TreeMap<>();
-    private int portionBytes = JobSettings.PORTION_BYTES;
+    private int portionBytes = JobNodeSettings.PORTION_BYTES;
     private long generation;
     private long snapshot;
     private long nowNanos;

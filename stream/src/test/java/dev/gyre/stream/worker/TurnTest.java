@@ -18,7 +18,7 @@ import dev.gyre.stream.codec.Codec;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.exchange.Batch;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.transport.Frame;
 import dev.gyre.testsupport.Slow;
 import java.nio.ByteBuffer;
@@ -50,7 +50,7 @@ class TurnTest {
 
     private long nanosARecord;
     private long statesWritten;
-    private int portionBytes = JobSettings.PORTION_BYTES;
+    private int portionBytes = JobNodeSettings.PORTION_BYTES;
 
     /** An endless source of numbers, which the test can pause. */
     private final class Endless implements Source<Long> {
@@ -327,7 +327,7 @@ class TurnTest {
             nowNanos += 100_000_000;
             statesWritten++;
             out.writeLong(value.sum);
-            out.writeBytes(new byte[JobSettings.PORTION_BYTES]);
+            out.writeBytes(new byte[JobNodeSettings.PORTION_BYTES]);
         }
 
         @Override

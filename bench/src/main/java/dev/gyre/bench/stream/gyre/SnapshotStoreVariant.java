@@ -11,7 +11,7 @@ import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
-import dev.gyre.stream.node.JobSettings;
+import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.MemorySnapshots;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
@@ -84,7 +84,7 @@ public enum SnapshotStoreVariant {
                 var stores = this == IN_MEMORY
                         ? SnapshotStores.of(memory.store(loop::run))
                         : ReplicatedSnapshots.stores(ReplicatedSnapshots.Settings.defaults());
-                var settings = new JobSettings(
+                var settings = new JobNodeSettings(
                         job.plan(),
                         job.types(),
                         control,
@@ -120,7 +120,7 @@ public enum SnapshotStoreVariant {
     }
 
     /** Tells of each node that the job is complete there, and of whatever fails. */
-    private record Watching(BlockingQueue<Optional<RuntimeException>> ends) implements JobSettings.Watcher {
+    private record Watching(BlockingQueue<Optional<RuntimeException>> ends) implements JobNodeSettings.Watcher {
         @Override
         public void stopped(boolean isComplete) {
             ends.add(Optional.empty());

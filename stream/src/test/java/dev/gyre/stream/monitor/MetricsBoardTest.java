@@ -1,4 +1,4 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,11 +1,11 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.node.Diagnosis.Failure;
-import dev.gyre.stream.node.MetricsReport.Warning;
+import dev.gyre.stream.monitor.Diagnosis.Failure;
+import dev.gyre.stream.monitor.MetricsReport.Warning;
 import dev.gyre.stream.stage.SourceSample;
 import dev.gyre.stream.stage.StageProbe;
 import dev.gyre.stream.stage.Stages;
@@ -26,13 +26,13 @@ import org.slf4j.LoggerFactory;
  * Measures a node's worker and its sources, and logs their warnings. It outlives the workers, so that the counts continue
  * across generations.
  */
-final class WorkerMonitor {
+public final class WorkerMonitor {
     private static final Logger log = LoggerFactory.getLogger(WorkerMonitor.class);
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     /** The time between two measurements. A source may have to look at each of its files for one. */
-    static final long INTERVAL_NANOS = NANOS_PER_SECOND;
+    public static final long INTERVAL_NANOS = NANOS_PER_SECOND;
 
     /** The longest warning, in characters. */
     private static final int MAX_WARNING = 1000;
@@ -79,7 +79,7 @@ final class WorkerMonitor {
     }
 
     /** Starts to measure a new worker. */
-    void begin(Stages stages) {
+    public void begin(Stages stages) {
         var worker = new Current(stages, new StageProbe(plan, stages, node::nowNanos));
         current = worker;
         sampledNanos = node.nowNanos();
@@ -88,7 +88,7 @@ final class WorkerMonitor {
     }
 
     /** Records that a step of the worker begins. */
-    void stepBegins() {
+    public void stepBegins() {
         if (current != null) {
             current.probe.setBusy(true);
         }
@@ -98,7 +98,7 @@ final class WorkerMonitor {
      * Records that a step has ended. A worker that has reached the end of its input is due at once, so that its
      * counts are final by the time that the job completes.
      */
-    void stepEnded(boolean hasMore) {
+    public void stepEnded(boolean hasMore) {
         var worker = current;
         if (worker != null) {
             worker.probe.setBusy(hasMore);
@@ -108,7 +108,7 @@ final class WorkerMonitor {
         }
     }
 
-    boolean isDue(long nowNanos) {
+    public boolean isDue(long nowNanos) {
         return isUrgent || nowNanos - sampledNanos >= INTERVAL_NANOS;
     }
 
@@ -117,7 +117,7 @@ final class WorkerMonitor {
      *
      * @param asksSources whether to include the warnings of the sources themselves, and not only of their partitions
      */
-    void sample(boolean asksSources) {
+    public void sample(boolean asksSources) {
         var worker = current;
         if (worker == null) {
             return;
@@ -171,7 +171,7 @@ final class WorkerMonitor {
     }
 
     /** Publishes the exception that has ended a generation at this node. */
-    void failed(long generation, String reason, Throwable cause) {
+    public void failed(long generation, String reason, Throwable cause) {
         var failure = new Failure(
                 TimeUnit.NANOSECONDS.toMillis(node.wallClockNanos()),
                 generation,
@@ -185,7 +185,7 @@ final class WorkerMonitor {
     }
 
     /** Returns a number that changes for as long as the worker approaches the barrier of a snapshot. */
-    long progressTowards(long snapshot) {
+    public long progressTowards(long snapshot) {
         return current == null ? 0 : current.stages.progressTowards(snapshot);
     }
 
@@ -194,7 +194,7 @@ final class WorkerMonitor {
      *
      * @param keepsWarnings whether the latest warnings remain in the job's status
      */
-    void end(boolean keepsWarnings) {
+    public void end(boolean keepsWarnings) {
         var worker = current;
         current = null;
         if (worker != null) {

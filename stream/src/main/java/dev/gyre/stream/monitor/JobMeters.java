@@ -1,4 +1,4 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
 import dev.gyre.core.Monitoring;
 import dev.gyre.stream.control.JobPhase;
@@ -6,7 +6,7 @@ import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.metrics.OperatorMetrics;
 import dev.gyre.stream.metrics.PartitionMetrics;
-import dev.gyre.stream.node.MeterSet.Subject;
+import dev.gyre.stream.monitor.MeterSet.Subject;
 import java.util.Optional;
 
 /**

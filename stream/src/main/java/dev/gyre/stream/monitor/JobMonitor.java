@@ -1,11 +1,13 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.metrics.Recommendation;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -20,7 +22,7 @@ import java.util.stream.Stream;
  * {@link MetricsBoard}. The nodes of one process share it. In a cluster, reports travel to the leader with the workers'
  * heartbeats, and their sum returns with the leader's.
  */
-final class JobMonitor {
+public final class JobMonitor {
     private final NodeContext<?, ?> node;
     private final ControlState state;
     private final IntSupplier workerId;
@@ -44,30 +46,33 @@ final class JobMonitor {
     /**
      * Creates the monitor.
      *
+     * @param sharedBoard the board of all nodes, if they are in one process
      * @param workerId returns the number of this node's worker, which is known before a worker is created
      */
-    JobMonitor(
+    public JobMonitor(
             NodeContext<?, ?> node,
-            JobSettings settings,
+            Plan plan,
+            Duration heartbeatTimeout,
+            Optional<MetricsBoard> sharedBoard,
             ControlState state,
             IntSupplier workerId,
             BooleanSupplier isLeader) {
-        var job = settings.plan().manifest().job();
+        var job = plan.manifest().job();
         this.node = node;
         this.state = state;
         this.workerId = workerId;
         this.isLeader = isLeader;
-        this.sharesBoard = settings.startsTogether();
-        this.board = settings.watcher().metricsBoard();
-        this.worker = new WorkerMonitor(node, settings.plan(), this::measured);
+        this.sharesBoard = sharedBoard.isPresent();
+        this.board = sharedBoard.orElseGet(MetricsBoard::new);
+        this.worker = new WorkerMonitor(node, plan, this::measured);
         this.history = new JobHistory(job, state, node.nowNanos(), node::wallClockNanos);
         this.meters = new JobMeters(node.monitoring(), job);
-        this.leadersLifetimeNanos = 2 * settings.control().heartbeatTimeout().toNanos();
+        this.leadersLifetimeNanos = 2 * heartbeatTimeout.toNanos();
         this.publishedNanos = node.nowNanos() - WorkerMonitor.INTERVAL_NANOS;
         this.attachAtNanos = node.nowNanos();
     }
 
-    WorkerMonitor worker() {
+    public WorkerMonitor worker() {
         return worker;
     }
 
@@ -80,20 +85,20 @@ final class JobMonitor {
     }
 
     /** Takes note of a decision that has just been made, as opposed to one that is replayed from the log. */
-    void decided(Decision decision) {
+    public void decided(Decision decision) {
         history.decided(decision, node.nowNanos());
         share();
     }
 
     /** Keeps the meters current while this node has no worker. */
-    void tick() {
+    public void tick() {
         if (node.nowNanos() - publishedNanos >= WorkerMonitor.INTERVAL_NANOS) {
             publish();
         }
     }
 
     /** Sets the advice of this node's autoscaler, which has one only while the node is the leader. */
-    void recommended(Optional<Recommendation> recommendation) {
+    public void recommended(Optional<Recommendation> recommendation) {
         ownRecommendation = recommendation;
         share();
     }
@@ -123,7 +128,7 @@ final class JobMonitor {
     }
 
     /** Returns the report to send with a heartbeat to the leader. */
-    Optional<MetricsReport> reportForLeader() {
+    public Optional<MetricsReport> reportForLeader() {
         if (sharesBoard) {
             return Optional.empty();
         }
@@ -132,7 +137,7 @@ final class JobMonitor {
     }
 
     /** Returns the report that the leader sends to the other nodes. */
-    Optional<MetricsReport> reportForFollowers() {
+    public Optional<MetricsReport> reportForFollowers() {
         if (sharesBoard) {
             return Optional.empty();
         }
@@ -151,11 +156,11 @@ final class JobMonitor {
         return isDue;
     }
 
-    void receiveFromWorker(int from, MetricsReport report) {
+    public void receiveFromWorker(int from, MetricsReport report) {
         board.put(from, report);
     }
 
-    void receiveFromLeader(Optional<MetricsReport> report) {
+    public void receiveFromLeader(Optional<MetricsReport> report) {
         var earlier = fromLeader().orElse(MetricsReport.EMPTY);
         leaders = report.map(sum -> sum.after(earlier));
         leadersNanos = node.nowNanos();
@@ -167,7 +172,7 @@ final class JobMonitor {
     }
 
     /** Returns the sources and their warnings over all workers. A node that is cut off knows only its own worker. */
-    MetricsReport sources() {
+    public MetricsReport sources() {
         if (!sharesBoard) {
             board.retain(id -> id == workerId.getAsInt()
                     || (isLeader.getAsBoolean() && state.alive().contains(id)));
@@ -176,24 +181,24 @@ final class JobMonitor {
     }
 
     /** Returns the notices of the sources, and those about blocked workers of this process. A cluster replaces such workers. */
-    List<String> notices() {
+    public List<String> notices() {
         return Stream.concat(board.silenceNotices().stream(), sources().notices().stream())
                 .toList();
     }
 
     /** Returns the metrics over all workers. A node that is cut off knows only its own worker. */
-    JobMetrics metrics() {
+    public JobMetrics metrics() {
         var report = sources();
         return summary().with(report.sources(), report.measurements().orElseGet(board::measurements));
     }
 
     /** Returns the metrics if they are on a board that any thread may read. */
-    Optional<JobMetrics> sharedMetrics() {
+    public Optional<JobMetrics> sharedMetrics() {
         return sharesBoard ? board.metrics() : Optional.empty();
     }
 
     /** Returns the recent history, and the clues of all workers. A node that is cut off knows only its own worker. */
-    Diagnosis diagnosis() {
+    public Diagnosis diagnosis() {
         var clues = clues();
         clues.failures().forEach(history.events()::add);
         return history.events().with(clues);

@@ -1,4 +1,4 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;
@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /** The lines that a node logs about the life of its job: workers, generations, rescales and excluded nodes. */
-final class JobLog {
+public final class JobLog {
     private final Logger log;
 
     private final String node;
@@ -22,7 +22,7 @@ final class JobLog {
 
     private List<String> loggedExclusions = List.of();
 
-    JobLog(Logger log, String node, Supplier<List<String>> nodes, ControlState state, boolean isLocal) {
+    public JobLog(Logger log, String node, Supplier<List<String>> nodes, ControlState state, boolean isLocal) {
         this.log = log;
         this.node = node;
         this.nodes = nodes;
@@ -31,7 +31,7 @@ final class JobLog {
     }
 
     /** Logs a decision that is not merely replayed. */
-    void decided(ControlEntry entry, Decision decision) {
+    public void decided(ControlEntry entry, Decision decision) {
         switch (decision) {
             case Decision.Refused none when entry instanceof ControlEntry.ProgramChecked -> logExclusions();
             case Decision.WorkerGone gone
@@ -73,7 +73,7 @@ final class JobLog {
     }
 
     /** Returns a notice for each node that gets no work because it runs another program. */
-    List<String> exclusions() {
+    public List<String> exclusions() {
         return isLocal
                 ? List.of()
                 : state.excluded().entrySet().stream()
@@ -104,7 +104,7 @@ final class JobLog {
         return workers.stream().map(this::name).toList();
     }
 
-    String name(int worker) {
+    public String name(int worker) {
         return worker < nodes.get().size() ? nodes.get().get(worker) : "number " + worker;
     }
 }

@@ -1,4 +1,4 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
 import dev.gyre.stream.graph.AnnotatedPlan;
 import dev.gyre.stream.graph.Plan;

@@ -1,10 +1,10 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.control.SourceStatus;
-import dev.gyre.stream.node.MetricsReport.Warning;
+import dev.gyre.stream.monitor.MetricsReport.Warning;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,4 +1,4 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
@@ -6,8 +6,8 @@ import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.SnapshotPart;
 import dev.gyre.stream.metrics.Recommendation;
 import dev.gyre.stream.metrics.SnapshotMetrics;
-import dev.gyre.stream.node.Diagnosis.Failure;
-import dev.gyre.stream.node.Diagnosis.SnapshotEvent;
+import dev.gyre.stream.monitor.Diagnosis.Failure;
+import dev.gyre.stream.monitor.Diagnosis.SnapshotEvent;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

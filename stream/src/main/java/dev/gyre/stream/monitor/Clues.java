@@ -1,7 +1,7 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
-import dev.gyre.stream.node.Diagnosis.Failure;
-import dev.gyre.stream.node.Diagnosis.SlowestPartition;
+import dev.gyre.stream.monitor.Diagnosis.Failure;
+import dev.gyre.stream.monitor.Diagnosis.SlowestPartition;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator.Slowest;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.stage.FrequentKey;

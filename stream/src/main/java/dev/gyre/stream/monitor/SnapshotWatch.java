@@ -1,4 +1,4 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
 import dev.gyre.core.Problem;
 import dev.gyre.core.health.Finding;
@@ -20,7 +20,7 @@ import java.util.function.LongUnaryOperator;
  * One node's watch over snapshots that take long. It keeps one that advances from timing out, and notices one that is
  * overdue.
  */
-final class SnapshotWatch {
+public final class SnapshotWatch {
     /** How much longer than its interval a job may commit nothing before that is reported. It covers a recovery. */
     private static final Duration GRACE = Duration.ofMinutes(1);
 
@@ -48,7 +48,7 @@ final class SnapshotWatch {
      * @param hasWritten returns whether the node has written since the last call
      * @param barrierProgress returns a number that changes while the node's worker approaches the barrier of a snapshot
      */
-    SnapshotWatch(
+    public SnapshotWatch(
             String job,
             ControlState state,
             ControlSettings settings,
@@ -65,7 +65,7 @@ final class SnapshotWatch {
         this.leader = leader;
     }
 
-    void tick(long nowNanos) {
+    public void tick(long nowNanos) {
         long last = state.lastCommitted().map(CommittedSnapshot::snapshot).orElse(0L);
         if (last != committed || !isDueToCommit()) {
             committed = last;
@@ -100,7 +100,7 @@ final class SnapshotWatch {
     }
 
     /** Returns a notice if a snapshot is overdue. */
-    Optional<String> notice() {
+    public Optional<String> notice() {
         return notice;
     }
 

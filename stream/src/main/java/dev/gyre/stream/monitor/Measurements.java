@@ -1,4 +1,4 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.metrics.OperatorMetrics;
@@ -38,7 +38,7 @@ public record Measurements(
             .thenComparingLong(partition -> partition.lagBytes().orElse(0L))
             .thenComparingLong(partition -> partition.lagMillis().orElse(0L));
 
-    Measurements(
+    public Measurements(
             List<PartitionMetrics> partitions,
             List<StageMetrics> stages,
             List<OperatorMetrics> operators,

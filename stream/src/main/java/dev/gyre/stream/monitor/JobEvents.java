@@ -1,7 +1,7 @@
-package dev.gyre.stream.node;
+package dev.gyre.stream.monitor;
 
-import dev.gyre.stream.node.Diagnosis.Failure;
-import dev.gyre.stream.node.Diagnosis.SnapshotEvent;
+import dev.gyre.stream.monitor.Diagnosis.Failure;
+import dev.gyre.stream.monitor.Diagnosis.SnapshotEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

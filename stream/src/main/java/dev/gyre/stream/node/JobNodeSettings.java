@@ -8,6 +8,7 @@ import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.graph.Plan;
+import dev.gyre.stream.monitor.MetricsBoard;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.stage.OperatorNotice;
 import dev.gyre.stream.transport.TransportMode;
@@ -31,11 +32,10 @@ import java.util.Optional;
  * @param transportMode how frames travel between workers
  * @param portionBytes how many bytes of state are written to a snapshot before records are processed again; the key
  *     group that crosses the limit is written completely
- * @param startsTogether whether all nodes start and stop together, as threads of one process do, with the first as the
- *     only voter
+ * @param deployment {@link Deployment#LOCAL} or {@link Deployment#CLUSTER}
  * @param restarts how many times the job restarts after an operator has thrown, without a committed snapshot in between
  */
-public record JobSettings(
+public record JobNodeSettings(
         Plan plan,
         Types types,
         ControlSettings control,
@@ -47,7 +47,7 @@ public record JobSettings(
         Watcher watcher,
         TransportMode transportMode,
         int portionBytes,
-        boolean startsTogether,
+        Deployment.Factory deployment,
         int restarts) {
     /**
      * The default number of restarts. A bug fails them all within seconds, and most transient faults are over by then.
@@ -67,7 +67,7 @@ public record JobSettings(
     private static final Duration DISK_TIMEOUT = Duration.ofHours(1);
 
     /** Extends the timeouts of a job with state on disk. */
-    public JobSettings {
+    public JobNodeSettings {
         if (plan.disk().isPresent()) {
             control = new ControlSettings(
                     control.workersToBegin(),
@@ -85,7 +85,7 @@ public record JobSettings(
      * Creates settings for nodes that start and stop separately, on a host that passes messages by reference and loses
      * none.
      */
-    public JobSettings(
+    public JobNodeSettings(
             Plan plan,
             Types types,
             ControlSettings control,
@@ -107,7 +107,7 @@ public record JobSettings(
                 watcher,
                 new TransportMode.Direct(),
                 PORTION_BYTES,
-                false,
+                Deployment.CLUSTER,
                 RESTARTS);
     }
 
@@ -177,7 +177,7 @@ public record JobSettings(
             return List.of(notices);
         }
 
-        /** Called once for the board on which this node publishes its metrics. */
+        /** Called once for the board on which the nodes of one process publish their metrics. */
         default MetricsBoard metricsBoard() {
             return new MetricsBoard();
         }

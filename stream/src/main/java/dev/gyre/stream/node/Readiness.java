@@ -1,0 +1,83 @@
+package dev.gyre.stream.node;
+
+import dev.gyre.core.NodeContext;
+import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.ProgramVerdict;
+import dev.gyre.stream.node.Deployment.WorkerProgress;
+import java.util.Optional;
+
+/** The readiness of one node of a cluster. */
+final class Readiness {
+    private final NodeContext<?, ?> node;
+    private final String component;
+    private final ControlState state;
+    private final LeaderWatch leader;
+    private Optional<String> reported = Optional.empty();
+
+    /** Whether the job has had this node's program. Its replacement does not make the node unready. */
+    private boolean wasCurrent;
+
+    Readiness(NodeContext<?, ?> node, String component, ControlState state, LeaderWatch leader) {
+        this.node = node;
+        this.component = component;
+        this.state = state;
+        this.leader = leader;
+    }
+
+    /** Reports to the host whether the node is ready, if that has changed. */
+    void update(WorkerProgress worker) {
+        var obstacle = obstacle(worker);
+        if (!obstacle.equals(reported)) {
+            reported = obstacle;
+            obstacle.ifPresentOrElse(
+                    reason -> node.monitoring().notReady(component, reason),
+                    () -> node.monitoring().ready(component));
+        }
+    }
+
+    private Optional<String> obstacle(WorkerProgress worker) {
+        if (worker.isLeaving()) {
+            return Optional.of("the node is draining");
+        }
+        if (!leader.hasQuorum()) {
+            return Optional.of("the node knows no leader");
+        }
+        if (!worker.isRegistered()) {
+            return isolation(worker).or(() -> Optional.of("the node's worker is not registered yet"));
+        }
+        if (worker.hasUnsavedStart()) {
+            return Optional.of("no snapshot has the starting positions of the sources yet");
+        }
+        int id = worker.id();
+        var program = ProgramStatus.stateOf(id, state);
+        wasCurrent |= state.hasCurrentProgram(id) && state.hasSnapshotProgram(id);
+        if (wasCurrent) {
+            return Optional.empty();
+        }
+        return program.equals(ProgramStatus.CHECKING)
+                ? Optional.of("the node is checking its program against the last snapshot")
+                : state.verdict(id)
+                        .flatMap(ProgramVerdict::refusal)
+                        .map(reason -> "the node's program is refused: " + reason);
+    }
+
+    /** Returns a notice if the node cannot know the job's present state. */
+    Optional<String> isolation(WorkerProgress worker) {
+        if (!worker.hasBegun() && leader.hasQuorum() && state.nodes().isEmpty() && state.hasRun()) {
+            return Optional.of(
+                    "node " + node.nodeId()
+                            + " gets no work until the leader has numbered the nodes. If this lasts, the leader runs an earlier release of Gyre: upgrade the other nodes");
+        }
+        if (!worker.hasBegun()) {
+            return Optional.of(
+                    "node " + node.nodeId() + " does not know the state of the job yet: it is catching up with"
+                            + " the leader, which needs a majority of the voters. A new node has to be added with add_node");
+        }
+        return leader.hasQuorum()
+                ? Optional.empty()
+                : Optional.of(
+                        "node " + node.nodeId() + " knows no leader: it cannot reach a majority of the voters, or has"
+                                + " been removed. Without such a majority the job commits nothing; start the nodes that are down,"
+                                + " and check the logs of those that run but do not answer");
+    }
+}
