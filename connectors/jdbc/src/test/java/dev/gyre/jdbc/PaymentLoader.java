@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import javax.sql.DataSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** The job at the beginning of docs/reference/connectors/jdbc-sinks.md. */
+/** A job that loads lines of JSON into a table, with dead letters for bad lines and refused rows. */
 final class PaymentLoader {
     private static final ObjectMapper JSON = new ObjectMapper();
 

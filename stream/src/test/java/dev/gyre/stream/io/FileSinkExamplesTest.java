@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the job of docs/reference/connectors/file-sinks.md. */
+/** Runs a job that sorts requests into a folder for each status, with dead letters. */
 @Timeout(120)
 class FileSinkExamplesTest {
     record Request(String path, int status) {}
