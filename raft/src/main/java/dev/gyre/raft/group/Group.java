@@ -55,7 +55,6 @@ import dev.gyre.raft.wire.RaftWire.RaftHeartbeatAck;
 import dev.gyre.raft.wire.RaftWire.RaftReadIndex;
 import dev.gyre.raft.wire.WireMessages;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -74,7 +73,8 @@ import org.slf4j.LoggerFactory;
  * order that the core prescribes.
  *
  * <p>This class only connects its collaborators. Each has its own state, and reports back through return values or a
- * small interface, which the inner classes at the end of this file implement.
+ * small interface, which the inner classes at the end of this file implement. Who should lead is decided by the
+ * {@link LeadershipPolicy}, and changes of the members are managed by {@link MembershipChanges}.
  *
  * <pre>
  *   propose ─► ProposalRouter ─┐              ┌─► CommitNoticeCoalescer ─► Outbox
@@ -123,12 +123,12 @@ public final class Group<E> implements JoiningReplica<E> {
     private final GroupMetrics metrics;
     private final Readiness readiness;
     private final GroupHealth health;
-    private final LeaderDoubt doubt;
+    private final LeadershipPolicy leadershipPolicy;
     private final SimulationHooks hooks;
     private final BatchThrottle batchThrottle;
     private final LogMemoryBudget.Share memoryShare;
     private final PendingReads reads;
-    private final AdminOperations adminOperations;
+    private final MembershipChanges membershipChanges;
     private final LogWriter<Proposal<E>> logWriter;
     private final CommitNoticeCoalescer<Proposal<E>> commitNotices;
     private final DeferredSends<Proposal<E>> deferredSends;
@@ -146,12 +146,6 @@ public final class Group<E> implements JoiningReplica<E> {
 
     private boolean isStopped;
     private long acknowledgedArrivalNanos;
-
-    /** A node that has stalled lets the others campaign first until this time. */
-    private long avoidsLeadershipUntilNanos;
-
-    /** The latest transfer of leadership that was started because this replica is stopping or its node is draining. */
-    private Optional<Promise<String>> handOver = Optional.empty();
 
     /**
      * Creates a group that waits for {@link #start}.
@@ -181,13 +175,18 @@ public final class Group<E> implements JoiningReplica<E> {
                 electionTimeouts(LAG_TIMEOUTS),
                 shared.health().stallTimeoutNanos());
         this.health = new GroupHealth(shared.health(), loop.nodeId(), options, loop.nowNanos());
-        this.doubt = new LeaderDoubt(health.commitLimitNanos(), electionTimeouts(CHALLENGE_TIMEOUTS));
-        this.avoidsLeadershipUntilNanos = loop.nowNanos();
+        this.leadershipPolicy = new LeadershipPolicy(
+                loop.nodeId(),
+                options.group(),
+                new LeaderDoubt(health.commitLimitNanos(), electionTimeouts(CHALLENGE_TIMEOUTS)),
+                shared.health().stallTimeoutNanos(),
+                loop.nowNanos(),
+                new LeadingReplica());
         this.hooks = SimulationHooks.of(shared.node());
         this.batchThrottle = new BatchThrottle(census);
         this.memoryShare = shared.memoryBudget().share(this::compactLog);
         this.reads = new PendingReads(options.settings().limits().maxWaitingReads());
-        this.adminOperations = new AdminOperations(loop.nodeId(), options.group());
+        this.membershipChanges = new MembershipChanges(loop.nodeId(), options.group(), new ChangingReplica());
         this.logWriter = new LogWriter<>(label, loop, options.durability().stallTimeout(), new LogListener());
         this.commitNotices = new CommitNoticeCoalescer<>(loop, census, shared.delayedTasks(), this::sendFromCore);
         this.deferredSends = new DeferredSends<Proposal<E>>(this::sendFromCore);
@@ -370,27 +369,11 @@ public final class Group<E> implements JoiningReplica<E> {
 
     private List<String> ownProblems() {
         var problems = new ArrayList<>(running == null ? List.<String>of() : running.filter.problems());
-        if (running != null) {
-            PendingChange.of(running.core).ifPresent(change -> problems.addAll(silentNewcomers(change)));
-        }
+        problems.addAll(membershipChanges.problems(this::liveMembers, shared.node().peers()::addressOf));
         for (var damage : logWriter.damages()) {
             problems.add(damage + ". The next snapshot replaces the damaged data; check the disk");
         }
         return problems;
-    }
-
-    private List<String> silentNewcomers(PendingChange change) {
-        var live = liveMembers();
-        return change.newcomers().stream()
-                .filter(newcomer -> !live.contains(newcomer))
-                .map(newcomer -> newcomer + " is being added, but does not answer"
-                        + shared.node()
-                                .peers()
-                                .addressOf(newcomer)
-                                .map(at -> " at " + at)
-                                .orElse("")
-                        + ". Check that it runs there with this id, or cancel the change by removing it")
-                .toList();
     }
 
     /** Returns whether a value exceeds the size limit for entries. */
@@ -528,41 +511,11 @@ public final class Group<E> implements JoiningReplica<E> {
     @Override
     public Promise<Membership> changeMembership(Membership target) {
         var refusal = refusal();
-        if (refusal.isPresent()) {
-            return unavailable(refusal.get());
-        }
-        resumeInheritedChange();
-        return adminOperations
-                .changeTo(target)
-                .orElseGet(() -> adminOperations.trackChange(target, step(new Input.ChangeMembership<>(target))));
+        return refusal.isPresent() ? unavailable(refusal.get()) : membershipChanges.changeTo(target);
     }
 
-    /** Returns the change whose new voters are catching up, if this node is the leader. It can still be cancelled. */
-    Optional<PendingChange> pendingChange() {
-        resumeInheritedChange();
-        return PendingChange.of(running().core);
-    }
-
-    /** Cancels the {@link #pendingChange}, and returns the promise of that change. */
-    Promise<Membership> cancelChange(PendingChange change, String reason) {
-        var promise = adminOperations.changeTo(change.target()).orElseThrow();
-        running().core.requestCancellation(reason);
-        step(new Input.Tick<>());
-        return promise;
-    }
-
-    /** Continues a change that an earlier leader has begun, which then finishes or is rolled back by its deadline. */
-    private void resumeInheritedChange() {
-        var parts = running;
-        if (parts != null && !isStopped && leadership.role() == RoleName.LEADER && !parts.core.isChangingMembers()) {
-            parts.filter.inheritedChange().ifPresent(change -> {
-                log.info("{}: resuming the membership change to {}", label, change.target());
-                parts.core.resumeChange(change.target(), change.before(), change.remainingNanos(), loop.nowNanos());
-                var unused = adminOperations.trackChange(change.target(), Optional.of(new Answer.Started()));
-                quiescence.wake();
-                step(new Input.Tick<>());
-            });
-        }
+    MembershipChanges membershipChanges() {
+        return membershipChanges;
     }
 
     @Override
@@ -587,10 +540,7 @@ public final class Group<E> implements JoiningReplica<E> {
 
     /** See {@code RaftService.transferLeadership}. */
     public Promise<String> transferLeadership(String target) {
-        var refusal = refusal();
-        return refusal.isPresent()
-                ? unavailable(refusal.get())
-                : adminOperations.trackTransfer(target, step(new Input.TransferLeadership<>(target)));
+        return leadershipPolicy.transferTo(target);
     }
 
     private static <T> Promise<T> unavailable(String reason) {
@@ -625,30 +575,13 @@ public final class Group<E> implements JoiningReplica<E> {
 
     // ---- shutting down
 
-    /**
-     * Transfers leadership to the most up-to-date voter that is alive and not draining, if there is one. This saves
-     * the others an election timeout (thesis §3.10). Proposals made during the transfer wait for the new leader.
-     */
+    /** Hands the leadership over, if there is a successor. Proposals made meanwhile wait for the new leader. */
     public void handOverLeadership() {
-        if (leadership.role() == RoleName.LEADER && !isHandingOver()) {
-            endTurn();
-            handOver = successor(coreStatus()).map(this::transferLeadership);
-        }
-    }
-
-    private Optional<String> successor(Status status) {
-        var willing = liveMembers();
-        willing.removeIf(shared.liveness()::isDraining);
-        return status.members().stream()
-                .filter(member -> !member.id().equals(status.id())
-                        && status.membership().voters().contains(member.id())
-                        && willing.contains(member.id()))
-                .max(Comparator.comparingLong(Status.Member::matchIndex))
-                .map(Status.Member::id);
+        leadershipPolicy.handOver();
     }
 
     public boolean isHandingOver() {
-        return handOver.isPresent() && !handOver.get().isDone();
+        return leadershipPolicy.isHandingOver();
     }
 
     /** Stops accepting proposals once any hand-over has ended, and returns whether no proposal or read is open. */
@@ -694,7 +627,8 @@ public final class Group<E> implements JoiningReplica<E> {
             leadership = new Notice.LeadershipChanged(RoleName.FOLLOWER, leadership.term(), Optional.empty());
             applyQueue.add(new RaftEvent.LeaderChanged<>(RoleName.FOLLOWER, leadership.term(), Optional.empty()));
         }
-        adminOperations.abandon(stoppedReason());
+        membershipChanges.abandon(stoppedReason());
+        leadershipPolicy.abandon(stoppedReason());
         abandonRequests();
     }
 
@@ -849,14 +783,14 @@ public final class Group<E> implements JoiningReplica<E> {
             reads.expire(now, admission::readTimeoutReason);
         }
         admission.checkCaughtUp();
-        resumeInheritedChange();
+        membershipChanges.resumeInherited();
         if (selfPersistence != null) {
             cutLog();
             selfPersistence.tendCheckpoint(parts.core);
         }
         refusal().ifPresent(parts.proposals::failQueued);
-        parts.core.doubtLeader(doubt.isInDoubt(now));
-        if (doubt.takeChallenge(now) && !parts.filter.isCoreSuspended() && !health.hasStalled(Part.APPLY)) {
+        parts.core.doubtLeader(leadershipPolicy.doubtsLeader(now));
+        if (leadershipPolicy.takeChallenge(now) && !parts.filter.isCoreSuspended()) {
             parts.core.requestChallenge();
             step(new Input.Tick<>());
         }
@@ -867,7 +801,7 @@ public final class Group<E> implements JoiningReplica<E> {
                     && parts.filter.refreshRoster(!shared.census().hasManyGroups())) {
                 parts.core.requestNoOp();
             }
-            parts.core.avoidLeadership(shared.liveness().isDraining() || now - avoidsLeadershipUntilNanos < 0);
+            parts.core.avoidLeadership(shared.liveness().isDraining() || leadershipPolicy.avoidsLeading(now));
             step(new Input.Tick<>());
         } else {
             tickTimer.arm(parts.core.nextDeadlineNanos());
@@ -876,7 +810,6 @@ public final class Group<E> implements JoiningReplica<E> {
         requestTurnEnd();
     }
 
-    /** Updates the health, and gives up the leadership if another node may get further. */
     private void checkProgress(Running<E> parts, boolean isAsleep) {
         long commit = parts.core.commitIndex();
         long applied = applyQueue.appliedIndex();
@@ -886,11 +819,7 @@ public final class Group<E> implements JoiningReplica<E> {
         if (shared.isProbed()) {
             health.publish(this::ownProblems, now, isAsleep);
         }
-        if (!isAsleep && health.hasStalled(Part.APPLY) && now - avoidsLeadershipUntilNanos >= 0) {
-            // A hand-over holds up proposals and may fail, so it is not tried again at once.
-            avoidsLeadershipUntilNanos = now + shared.health().stallTimeoutNanos();
-            handOverLeadership();
-        }
+        leadershipPolicy.sampleApplying(!isAsleep && health.hasStalled(Part.APPLY), now);
     }
 
     /**
@@ -939,7 +868,7 @@ public final class Group<E> implements JoiningReplica<E> {
                         leadership, batch -> step(new Input.Propose<>(batch)).orElseThrow());
             }
             if (reads.hasWaiting() && leadership.leader().isPresent()) {
-                doubt.asked(loop.nowNanos());
+                leadershipPolicy.askedLeader(loop.nowNanos());
                 reads.flush(ticket -> step(new Input.Read<>(ticket)));
             }
             logWriter.sync();
@@ -1000,7 +929,7 @@ public final class Group<E> implements JoiningReplica<E> {
             noticed(parts, notice);
         }
         if (!output.notices().isEmpty()) {
-            adminOperations.noticesEnded(parts.core.isChangingMembers());
+            membershipChanges.noticesEnded(parts.core.isChangingMembers());
         }
         if (output.restore().isPresent()) {
             // A slow follower may receive one snapshot after another without ever taking one itself.
@@ -1018,7 +947,7 @@ public final class Group<E> implements JoiningReplica<E> {
     private void readDecided(ReadOutcome outcome) {
         var promises = reads.decided(outcome);
         if (outcome instanceof ReadOutcome.Ready) {
-            doubt.clear();
+            leadershipPolicy.trustLeader();
         }
         if (outcome instanceof ReadOutcome.Ready ready && !promises.isEmpty()) {
             applyQueue.addReads(promises, ready.index());
@@ -1027,7 +956,8 @@ public final class Group<E> implements JoiningReplica<E> {
 
     private void noticed(Running<E> parts, Notice notice) {
         parts.proposals.noticed(notice);
-        adminOperations.noticed(notice);
+        membershipChanges.noticed(notice);
+        leadershipPolicy.noticed(notice);
         switch (notice) {
             case Notice.LeadershipChanged changed -> leadershipChanged(changed);
             case Notice.MembershipChanged(long index, var members) ->
@@ -1041,7 +971,7 @@ public final class Group<E> implements JoiningReplica<E> {
 
     private void leadershipChanged(Notice.LeadershipChanged changed) {
         if (changed.term() != leadership.term()) {
-            doubt.clear();
+            leadershipPolicy.trustLeader();
             running().core.doubtLeader(false);
         }
         leadership = changed;
@@ -1149,6 +1079,68 @@ public final class Group<E> implements JoiningReplica<E> {
         }
     }
 
+    private final class LeadingReplica implements LeadershipPolicy.Replica {
+        @Override
+        public boolean leads() {
+            return leadership.role() == RoleName.LEADER;
+        }
+
+        @Override
+        public Status flush() {
+            endTurn();
+            return coreStatus();
+        }
+
+        @Override
+        public Set<String> willingMembers() {
+            var willing = liveMembers();
+            willing.removeIf(shared.liveness()::isDraining);
+            return willing;
+        }
+
+        @Override
+        public Optional<RpcError> refusal() {
+            return Group.this.refusal().map(reason -> new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, reason));
+        }
+
+        @Override
+        public Optional<Answer> transfer(String target) {
+            return step(new Input.TransferLeadership<>(target));
+        }
+    }
+
+    private final class ChangingReplica implements MembershipChanges.Replica {
+        @Override
+        public Optional<Answer> begin(Membership target) {
+            return step(new Input.ChangeMembership<>(target));
+        }
+
+        @Override
+        public Optional<PendingChange> pending() {
+            return isRunning() ? PendingChange.of(running().core) : Optional.empty();
+        }
+
+        @Override
+        public Optional<PendingChange> inherited() {
+            return isRunning() && leadership.role() == RoleName.LEADER && !running().core.isChangingMembers()
+                    ? running().filter.inheritedChange()
+                    : Optional.empty();
+        }
+
+        @Override
+        public void resume(PendingChange change) {
+            running().core.resumeChange(change.target(), change.before(), change.remainingNanos(), loop.nowNanos());
+            quiescence.wake();
+            step(new Input.Tick<>());
+        }
+
+        @Override
+        public void cancel(String reason) {
+            running().core.requestCancellation(reason);
+            step(new Input.Tick<>());
+        }
+    }
+
     private final class GuardedReplica implements ParticipationGuard.Replica {
         @Override
         public void send(String dest, RaftWire.OfGroup message) {
@@ -1187,8 +1179,10 @@ public final class Group<E> implements JoiningReplica<E> {
         @Override
         public boolean needsTicks() {
             var parts = running();
-            boolean hasRequests = parts.proposals.openCount() > 0 || reads.count() > 0 || adminOperations.hasPending();
+            boolean hasRequests = parts.proposals.openCount() > 0 || reads.count() > 0;
             return hasRequests
+                    || membershipChanges.isPending()
+                    || leadershipPolicy.isTransferring()
                     || !applyQueue.isEmpty()
                     || !logWriter.isAtRest()
                     || (selfPersistence != null && !selfPersistence.isIdle())

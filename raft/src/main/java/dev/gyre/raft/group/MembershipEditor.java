@@ -6,7 +6,6 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
-import dev.gyre.raft.bootstrap.PendingChange;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RoleName;
 import java.util.ArrayList;
@@ -47,12 +46,9 @@ public final class MembershipEditor {
 
     /** See {@code RaftService.removeMember}. */
     public Promise<Membership> remove(String id) {
-        var pending = group.isRunning() ? group.pendingChange() : Optional.<PendingChange>empty();
-        if (pending.isPresent() && pending.get().newcomers().contains(id)) {
-            var before = pending.get().before();
-            return node.guarded(group.cancelChange(pending.get(), "it was cancelled by the removal of " + id)
-                    .then(outcome ->
-                            Promise.of(outcome instanceof Outcome.Failed ? new Outcome.Ok<>(before) : outcome)));
+        var cancelled = group.membershipChanges().cancelAdding(id);
+        if (cancelled.isPresent()) {
+            return node.guarded(cancelled.get());
         }
         return change(members -> {
             if (!members.all().contains(id)) {
