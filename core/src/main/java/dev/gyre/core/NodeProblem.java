@@ -40,5 +40,35 @@ public enum NodeProblem implements ProblemCode {
     CERTIFICATE_NOT_YET_VALID,
 
     /** The node's files or its certificate cannot be checked. */
-    HEALTH_CHECK_FAILED
+    HEALTH_CHECK_FAILED,
+
+    /** The node's certificate does not have the node's id among its names. */
+    CERTIFICATE_LACKS_NODE_ID,
+
+    /** Other machines can reach the node, and it asks for no credentials. */
+    CLIENTS_NOT_AUTHENTICATED,
+
+    /** Other machines send their tokens to the node without TLS. */
+    TOKENS_IN_CLEAR_TEXT,
+
+    /** The process has too few file descriptors for the configured number of connections. */
+    CONNECTION_LIMIT_LOWERED,
+
+    /** The node has reached its limit of client connections. */
+    TOO_MANY_CONNECTIONS,
+
+    /** A queue of the node is full. */
+    NODE_OVERLOADED,
+
+    /** A client could not deliver its request to any node. */
+    NODE_UNREACHABLE,
+
+    /** An HTTP request names a host that is not this server. */
+    FOREIGN_HOST,
+
+    /** An HTTP request that may change something comes from a page of another site. */
+    FOREIGN_ORIGIN,
+
+    /** A log entry, a timer or a snapshot has a field that the program seems to have renamed. */
+    FIELD_RENAMED
 }

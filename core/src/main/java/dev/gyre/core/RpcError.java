@@ -19,6 +19,7 @@ public final class RpcError extends RuntimeException {
 
     private final transient ErrorCode code;
     private final String text;
+    private final String problemCode;
     private final boolean isDefinite;
 
     /**
@@ -28,13 +29,26 @@ public final class RpcError extends RuntimeException {
      * @param text an explanation for people, which may be empty
      */
     public RpcError(ErrorCode code, String text) {
-        this(code, text, code.definite());
+        this(code, text, Problem.UNCLASSIFIED, code.definite());
     }
 
-    private RpcError(ErrorCode code, String text, boolean isDefinite) {
+    /**
+     * Creates an error reply that also names its cause, in the field {@code "problem"}. It is definite if its code
+     * {@linkplain ErrorCode#definite is}.
+     *
+     * @param code the kind of error, which tells the caller whether to retry
+     * @param problem the cause, whose text becomes the explanation
+     * @since 0.4.0
+     */
+    public RpcError(ErrorCode code, Problem problem) {
+        this(code, problem.text(), problem.code(), code.definite());
+    }
+
+    private RpcError(ErrorCode code, String text, String problemCode, boolean isDefinite) {
         super(text.isEmpty() ? code.toString() : code + ": " + text, null, false, false);
         this.code = code;
         this.text = text;
+        this.problemCode = problemCode;
         this.isDefinite = isDefinite;
     }
 
@@ -53,7 +67,7 @@ public final class RpcError extends RuntimeException {
                     + " cannot be definite, because it means that the request"
                     + " may have taken effect: use ABORT, or a code from " + ErrorCode.FIRST_CUSTOM + " upwards");
         }
-        return new RpcError(code, text, true);
+        return new RpcError(code, text, Problem.UNCLASSIFIED, true);
     }
 
     /**
@@ -72,5 +86,15 @@ public final class RpcError extends RuntimeException {
     /** Returns the explanation, which may be empty. Unlike {@link #getMessage}, it does not include the code. */
     public String text() {
         return text;
+    }
+
+    /**
+     * Returns the explanation with the code of its cause. That code is {@link Problem#UNCLASSIFIED} if the sender has
+     * named no cause beyond the {@linkplain #code error code}.
+     *
+     * @since 0.4.0
+     */
+    public Problem problem() {
+        return new Problem(problemCode, text);
     }
 }

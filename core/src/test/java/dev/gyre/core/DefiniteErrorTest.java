@@ -109,12 +109,12 @@ class DefiniteErrorTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> RpcError.definite(new ErrorCode(code), ""))
                 .withMessageContaining("cannot be definite");
-        assertThat(new ErrorBody(code, "", true).toError().isDefinite()).isFalse();
+        assertThat(new ErrorBody(code, "", true, null).toError().isDefinite()).isFalse();
     }
 
     @Test
     void definiteCodeStaysDefiniteWhateverTheSenderClaims() {
-        assertThat(new ErrorBody(ErrorCode.ABORT.value(), "", false).toError().isDefinite())
+        assertThat(new ErrorBody(ErrorCode.ABORT.value(), "", false, null).toError().isDefinite())
                 .isTrue();
     }
 }

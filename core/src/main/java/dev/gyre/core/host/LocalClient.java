@@ -2,6 +2,7 @@ package dev.gyre.core.host;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Network;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.PayloadTypes;
@@ -118,7 +119,7 @@ public final class LocalClient<M> implements AutoCloseable {
         });
         if (!perform(payload, () -> network.rpc(dest, payload, timeout).whenDone(future::complete))) {
             future.complete(Outcome.of(new RpcError(
-                    ErrorCode.TEMPORARILY_UNAVAILABLE, "the send queue of " + id() + " takes too much memory")));
+                    ErrorCode.TEMPORARILY_UNAVAILABLE, NodeProblem.NODE_OVERLOADED.problem("the send queue of " + id() + " takes too much memory"))));
         }
         if (isClosed) {
             abandon(future);

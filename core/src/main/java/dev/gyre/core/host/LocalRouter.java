@@ -2,6 +2,8 @@ package dev.gyre.core.host;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.MemoryStorage;
+import dev.gyre.core.NodeProblem;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.LocalMessage;
 import dev.gyre.core.host.realtime.Inbox;
@@ -94,7 +96,9 @@ final class LocalRouter {
         if (Long.bitCount(count) == 1) { // log at each power of two
             log.warn("the inbox of {} is full: {} messages dropped so far", message.dest(), count);
         }
-        return new ErrorBody(ErrorCode.TEMPORARILY_UNAVAILABLE.value(), "the inbox of " + message.dest() + " is full");
+        return ErrorBody.of(new RpcError(
+                ErrorCode.TEMPORARILY_UNAVAILABLE,
+                NodeProblem.NODE_OVERLOADED.problem("the inbox of " + message.dest() + " is full")));
     }
 
     NodeStatus status(String id) {

@@ -7,6 +7,7 @@ import dev.gyre.core.Farewell;
 import dev.gyre.core.IdCounter;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Message;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
@@ -355,7 +356,7 @@ public final class NodeLoop {
         if (backgroundTasks >= MAX_WORKS) {
             return Promise.of(Outcome.of(new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    nodeId + " already has " + MAX_WORKS + " unfinished background tasks")));
+                    NodeProblem.NODE_OVERLOADED.problem(nodeId + " already has " + MAX_WORKS + " unfinished background tasks"))));
         }
         backgroundTasks++;
         var promise = port.background(work, current == null ? null : current.payload());

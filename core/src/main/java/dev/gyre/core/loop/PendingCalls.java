@@ -3,6 +3,7 @@ package dev.gyre.core.loop;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.IdCounter;
 import dev.gyre.core.Message;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
@@ -37,7 +38,7 @@ final class PendingCalls {
         if (waiting.size() >= MAX_WAITING) {
             return Promise.of(Outcome.of(new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    node.nodeId + " already has " + MAX_WAITING + " calls waiting for replies")));
+                    NodeProblem.NODE_OVERLOADED.problem(node.nodeId + " already has " + MAX_WAITING + " calls waiting for replies"))));
         }
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("the timeout of a call must be positive, but was " + timeout);

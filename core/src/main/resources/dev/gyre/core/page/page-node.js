@@ -71,8 +71,7 @@ function summary(group) {
 
 /** Returns what is wrong with a node. Its status has that even while its thread is stuck. */
 export function nodeWarnings(status) {
-  const notReady = status.notReady.map((reason) => `not ready: ${reason}`);
-  return [...notReady, ...status.problems.filter((problem) => !status.notReady.includes(problem)), ...status.warnings];
+  return status.findings.map(({ code, text }) => `${status.notReady.includes(text) ? "not ready: " : ""}${text} [${code}]`);
 }
 
 /** Shows a node, and returns its state in words. */

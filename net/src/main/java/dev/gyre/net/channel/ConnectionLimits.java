@@ -1,6 +1,8 @@
 package dev.gyre.net.channel;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.gyre.core.NodeProblem;
+import dev.gyre.core.Problem;
 import dev.gyre.net.NetOptions;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -29,7 +31,7 @@ public record ConnectionLimits(int clients, int reserve, Duration idleTimeout) {
     private static final Duration IDENTIFICATION_TIMEOUT = Duration.ofSeconds(15);
 
     /** Returns the limits for this process, and reports it if the configured one had to be lowered. */
-    public static ConnectionLimits of(NetOptions options, Consumer<String> warnings) {
+    public static ConnectionLimits of(NetOptions options, Consumer<Problem> warnings) {
         long free = Integer.MAX_VALUE;
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
                 && unix.getMaxFileDescriptorCount() > 0) {
@@ -40,13 +42,13 @@ public record ConnectionLimits(int clients, int reserve, Duration idleTimeout) {
 
     /** Leaves a quarter to a half of the free descriptors to the node's files and outgoing connections. */
     static ConnectionLimits of(
-            OptionalInt configured, Duration idleTimeout, long freeDescriptors, Consumer<String> warnings) {
+            OptionalInt configured, Duration idleTimeout, long freeDescriptors, Consumer<Problem> warnings) {
         long budget = freeDescriptors - Math.clamp(AMPLE_FILES, freeDescriptors / 4, freeDescriptors / 2);
         int reserve = Math.clamp(budget / 6, MIN_RESERVE, MAX_RESERVE);
         int affordable = Math.clamp(budget - 2L * reserve, 1, Integer.MAX_VALUE / 2);
         if (configured.isPresent() && configured.getAsInt() > affordable) {
-            warnings.accept("--max-connections is lowered from " + configured.getAsInt() + " to " + affordable
-                    + ", because the process can open only " + freeDescriptors + " more files: raise \"ulimit -n\"");
+            warnings.accept(NodeProblem.CONNECTION_LIMIT_LOWERED.problem("--max-connections is lowered from " + configured.getAsInt() + " to " + affordable
+                    + ", because the process can open only " + freeDescriptors + " more files: raise \"ulimit -n\""));
         }
         return new ConnectionLimits(Math.min(configured.orElse(DEFAULT_CLIENTS), affordable), reserve, idleTimeout);
     }

@@ -1,6 +1,7 @@
 package dev.gyre.net.channel;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.PayloadTypes;
@@ -84,7 +85,8 @@ public final class NodeInbox {
     /** Returns the error for a client whose request the inbox has refused. */
     public RpcError refusal() {
         var state = hasStopped ? "has stopped" : isClosed ? "is shutting down" : "is overloaded: its inbox is full";
-        return new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, nodeId + " " + state);
+        var cause = hasStopped || isClosed ? NodeProblem.NODE_STOPPING : NodeProblem.NODE_OVERLOADED;
+        return new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, cause.problem(nodeId + " " + state));
     }
 
     /** Returns the number of messages from connections that the inbox has refused. */

@@ -1,7 +1,9 @@
 package dev.gyre.net.client;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.net.client.NodeConnection.Attempt;
 import java.time.Duration;
@@ -24,7 +26,7 @@ final class Call<M> {
     private LazyTimers.@Nullable Timer expiry;
     private LazyTimers.@Nullable Timer attemptTimer;
     private Duration attemptTimeout;
-    private @Nullable String refusal;
+    private @Nullable Problem refusal;
 
     /** Set once an attempt has had an unknown outcome, which no later refusal changes. */
     private @Nullable RpcError doubt;
@@ -109,7 +111,7 @@ final class Call<M> {
     }
 
     /** Records that a node has refused the request without executing it. */
-    void refused(String reason) {
+    void refused(Problem reason) {
         refusal = reason;
     }
 
@@ -144,9 +146,9 @@ final class Call<M> {
         if (!open.isEmpty()) {
             var text = "no reply came in time from " + open.getLast().connection();
             return new Outcome.Unknown<>(new RpcError(
-                    ErrorCode.TIMEOUT, refusal == null ? text : text + "; an earlier attempt was refused: " + refusal));
+                    ErrorCode.TIMEOUT, refusal == null ? text : text + "; an earlier attempt was refused: " + refusal.text()));
         }
         return new Outcome.Failed<>(
-                new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, refusal == null ? unreachable : refusal));
+                new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, refusal == null ? NodeProblem.NODE_UNREACHABLE.problem(unreachable) : refusal));
     }
 }

@@ -2,6 +2,7 @@ package dev.gyre.net.client;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.MalformedPayload;
@@ -321,7 +322,7 @@ public final class CallDispatcher<M> implements AutoCloseable {
             }
             if (outcome instanceof Outcome.Failed<M>(var error)
                     && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)) {
-                refused(attempt, error.text());
+                refused(attempt, error.problem());
             } else if (outcome instanceof Outcome.Unknown<M>(var error)
                     && (error.code().equals(ErrorCode.TIMEOUT) || error.code().equals(ErrorCode.CRASH))) {
                 router.leave(attempt.connection()); // the node may be cut off from the others
@@ -355,12 +356,12 @@ public final class CallDispatcher<M> implements AutoCloseable {
             }
         }
 
-        private void refused(Attempt attempt, String text) {
-            call.refused(text);
+        private void refused(Attempt attempt, Problem reason) {
+            call.refused(reason);
             if (!call.ended(attempt)) {
                 return;
             }
-            var leader = LEADER_HINT.matcher(text);
+            var leader = LEADER_HINT.matcher(reason.text());
             if (!leader.matches()) {
                 router.leave(attempt.connection());
                 sendAfterPause(call);

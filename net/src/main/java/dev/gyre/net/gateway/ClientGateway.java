@@ -1,6 +1,7 @@
 package dev.gyre.net.gateway;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Principal;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.LineMessage;
@@ -137,8 +138,8 @@ public final class ClientGateway {
     public RpcError tooManyClients() {
         return new RpcError(
                 ErrorCode.TEMPORARILY_UNAVAILABLE,
-                nodeId + " has reached its limit of " + slots.limits().clients()
-                        + " client connections (--max-connections)");
+                NodeProblem.TOO_MANY_CONNECTIONS.problem(nodeId + " has reached its limit of " + slots.limits().clients()
+                        + " client connections (--max-connections)"));
     }
 
     /**

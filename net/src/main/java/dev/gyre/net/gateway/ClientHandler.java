@@ -303,7 +303,8 @@ final class ClientHandler extends SimpleChannelInboundHandler<Object> implements
         }
         return new RpcError(
                 ErrorCode.UNAUTHENTICATED,
-                nodeId + " requires authentication: present a token (--token-file, GYRE_TOKEN, or a first line"
+                nodeId + " requires authentication: present a token (ClientCredentials.withToken in Java,"
+                        + " --token-file on a command line, or a first line"
                         + " {\"type\":\"authenticate\",\"token\":\"...\"}) or a client certificate from its authority");
     }
 

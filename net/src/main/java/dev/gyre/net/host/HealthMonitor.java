@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,6 +41,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
     private final Supplier<Optional<X509Certificate>> certificates;
     private final Supplier<Optional<Problem>> transition;
     private final Watch folderWatch;
+    private final ProblemGauges problemGauges;
     private final Thread thread;
     private volatile @Nullable DirectoryStorage storage;
     private volatile double expirySeconds = Double.NaN;
@@ -57,6 +59,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
         this.health = health;
         this.certificates = certificates;
         this.transition = transition;
+        this.problemGauges = new ProblemGauges(nodeId, this::allProblems);
         // This notices a hung disk at a node that has nothing to write.
         this.folderWatch = health.host()
                 .watch(
@@ -89,11 +92,23 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
         return health.findings(least).stream().map(Finding::qualified).toList();
     }
 
+    private List<Problem> allProblems() {
+        return Stream.concat(notReadyReasons().stream(), findings(Severity.WARNING).stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Makes sure that every present problem has its series in the meters. */
+    void exportNewCodes() {
+        problemGauges.exportNewCodes();
+    }
+
     private void run() {
         try {
             while (true) {
                 health.host().report(checkOrExplain());
                 logChanges();
+                exportNewCodes();
                 Thread.sleep(CHECK_INTERVAL);
             }
         } catch (InterruptedException closed) {
@@ -143,6 +158,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
 
     @Override
     public void bindTo(MeterRegistry registry) {
+        problemGauges.bindTo(registry);
         var tags = Tags.of("node", nodeId);
         gauge(
                 registry,

@@ -1,6 +1,7 @@
 package dev.gyre.net.host;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Principal;
 import dev.gyre.core.RpcError;
@@ -52,7 +53,7 @@ final class InProcessCalls<M> {
         var message = new LocalRequest(nodeId, type, OptionalLong.of(msgId), payload);
         if (waiting.size() > MAX_CALLS) {
             var text = MAX_CALLS + " calls are already waiting for " + nodeId;
-            result.complete(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, text)));
+            result.complete(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, NodeProblem.NODE_OVERLOADED.problem(text))));
         } else if (!inbox.offerLocal(message)) {
             result.complete(Outcome.of(inbox.refusal()));
         }

@@ -1,5 +1,6 @@
 package dev.gyre.net.host;
 
+import dev.gyre.core.Problem;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetOptions;
 import dev.gyre.net.NetSettings;
@@ -41,7 +42,7 @@ final class NodeNetwork implements AutoCloseable {
 
     private final String nodeId;
     private final NodeSecurity security;
-    private final List<String> warnings = new ArrayList<>();
+    private final List<Problem> warnings = new ArrayList<>();
     private final ConnectionLog log;
     private final ConnectionSlots slots;
     private final Ports ports;
@@ -136,7 +137,7 @@ final class NodeNetwork implements AutoCloseable {
     }
 
     /** Returns the weaknesses of the node's configuration, for the log and the status. */
-    List<String> warnings() {
+    List<Problem> warnings() {
         return List.copyOf(warnings);
     }
 

@@ -7,6 +7,7 @@ import dev.gyre.core.health.Severity;
 import dev.gyre.net.http.NodeReport;
 import dev.gyre.net.metrics.PrometheusExporter;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Collects a node's readiness, status and metrics for its HTTP ports. Thread-safe. */
 final class StatusReporter implements NodeReport {
@@ -44,7 +45,9 @@ final class StatusReporter implements NodeReport {
         reasons.stream().map(Problem::text).forEach(status.putArray("notReady")::add);
         var problems = monitor.findings(Severity.WARNING);
         problems.stream().map(Problem::text).forEach(status.putArray("problems")::add);
-        network.warnings().forEach(status.putArray("warnings")::add);
+        network.warnings().stream().map(Problem::text).forEach(status.putArray("warnings")::add);
+        var findings = Stream.of(reasons, problems, network.warnings()).flatMap(List::stream);
+        status.set("findings", Json.MAPPER.valueToTree(findings.distinct().toList()));
         return status.put("authenticatesClients", network.security().authenticatesClients())
                 .put("maxConnections", network.maxClients())
                 .put("isReplicated", network.inbox().protocolOf(REPLICAS_REQUEST) != null)
@@ -54,6 +57,7 @@ final class StatusReporter implements NodeReport {
 
     @Override
     public String metrics() {
+        monitor.exportNewCodes();
         return exporter.scrape();
     }
 }

@@ -84,7 +84,7 @@ final class HttpHandler extends SimpleChannelInboundHandler<Request> {
         var timeout = context.executor().schedule(giveUp, limit.toNanos(), TimeUnit.NANOSECONDS);
         try {
             gateway.submitBody(connection, principal, body, throttle)
-                    .ifPresent(refusal -> response.complete(HttpReply.error(503, refusal.code(), refusal.text())));
+                    .ifPresent(refusal -> response.complete(HttpReply.error(503, refusal)));
         } catch (MalformedLine e) {
             response.complete(HttpReply.error(400, ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage())));
         }

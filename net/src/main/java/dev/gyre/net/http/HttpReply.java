@@ -1,6 +1,8 @@
 package dev.gyre.net.http;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.page.LivePage;
@@ -49,8 +51,13 @@ record HttpReply(int status, String type, String body, Map<String, String> heade
 
     /** Returns an error of the host, in the same form as those of the service. */
     static HttpReply error(int status, ErrorCode code, String text) {
-        var error = Json.MAPPER.createObjectNode().put("type", ErrorBody.TYPE).put("code", code.value());
-        return json(status, error.put("text", text).toString());
+        return error(status, new RpcError(code, text));
+    }
+
+    static HttpReply error(int status, RpcError error) {
+        var body = Json.MAPPER.createObjectNode().put("type", ErrorBody.TYPE);
+        body.setAll(Json.MAPPER.<ObjectNode>valueToTree(ErrorBody.of(error)));
+        return json(status, body.toString());
     }
 
     /** Returns a text file among the resources of this package. */

@@ -1,7 +1,9 @@
 package dev.gyre.net.security;
 
 import dev.gyre.core.Authorizer;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Principal;
+import dev.gyre.core.Problem;
 import dev.gyre.core.security.Authentication;
 import dev.gyre.core.security.Authenticator;
 import dev.gyre.core.security.ServerTls;
@@ -27,11 +29,11 @@ public final class NodeSecurity {
     private final Optional<ServerTls> tls;
     private final Authenticator authenticator;
     private final Authorizer authorizer;
-    private final List<String> warnings;
+    private final List<Problem> warnings;
     private final AtomicLong failedAuthentications = new AtomicLong();
 
     private NodeSecurity(
-            Optional<ServerTls> tls, Authenticator authenticator, Authorizer authorizer, List<String> warnings) {
+            Optional<ServerTls> tls, Authenticator authenticator, Authorizer authorizer, List<Problem> warnings) {
         this.tls = tls;
         this.authenticator = authenticator;
         this.authorizer = authorizer;
@@ -58,16 +60,16 @@ public final class NodeSecurity {
             throw new IllegalArgumentException("--tls-client-ca does not authenticate clients by itself: add"
                     + " --auth-clients with the names and roles of the client certificates");
         }
-        var warnings = new ArrayList<String>();
+        var warnings = new ArrayList<Problem>();
         var tls = settings.tls().map(files -> load(files, options));
         tls.ifPresent(loaded -> checkOwnName(settings, loaded.names(), warnings));
         var authenticator = Authenticator.of(options.authTokens(), options.authClients(), tls);
         if (exposed.isPresent() && !authenticator.isEnabled()) {
-            warnings.add("no client authentication is configured, so anybody who can reach " + exposed.get()
-                    + " may read, write and administer: add --auth-tokens or --auth-clients");
+            warnings.add(NodeProblem.CLIENTS_NOT_AUTHENTICATED.problem("no client authentication is configured, so anybody who can reach " + exposed.get()
+                    + " may read, write and administer: add --auth-tokens or --auth-clients"));
         } else if (exposed.isPresent() && tls.isEmpty()) {
-            warnings.add("without TLS, tokens are sent to " + exposed.get() + " in clear text, and anybody can pose as"
-                    + " a peer: add --tls-cert, --tls-key and --tls-ca");
+            warnings.add(NodeProblem.TOKENS_IN_CLEAR_TEXT.problem("without TLS, tokens are sent to " + exposed.get() + " in clear text, and anybody can pose as"
+                    + " a peer: add --tls-cert, --tls-key and --tls-ca"));
         }
         return new NodeSecurity(tls, authenticator, options.authorizer(), warnings);
     }
@@ -81,7 +83,7 @@ public final class NodeSecurity {
     }
 
     /** Requires the node's id among the names of its certificate. A node without peers can serve clients regardless. */
-    private static void checkOwnName(NetSettings settings, List<String> names, List<String> warnings) {
+    private static void checkOwnName(NetSettings settings, List<String> names, List<Problem> warnings) {
         var nodeId = settings.nodeId();
         if (names.contains(nodeId)) {
             return;
@@ -92,11 +94,11 @@ public final class NodeSecurity {
         if (settings.peers().keySet().stream().anyMatch(peer -> !peer.equals(nodeId))) {
             throw new IllegalArgumentException(problem);
         }
-        warnings.add(problem);
+        warnings.add(NodeProblem.CERTIFICATE_LACKS_NODE_ID.problem(problem));
     }
 
     /** Returns the weaknesses of this configuration, for the log and the status. */
-    public List<String> warnings() {
+    public List<Problem> warnings() {
         return warnings;
     }
 

@@ -3,6 +3,7 @@ package dev.gyre.net.channel;
 import static dev.gyre.net.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetOptions;
 import dev.gyre.net.NetSettings;
@@ -35,11 +36,11 @@ class ConnectionLimitsTest {
 
     @Test
     void connectionsLeaveHalfOfTheFreeDescriptors() {
-        var warnings = new ArrayList<String>();
+        var warnings = new ArrayList<Problem>();
         var limits = ConnectionLimits.of(OptionalInt.of(500), Duration.ZERO, 150, warnings::add);
 
         assertThat(limits.clients() + 2 * limits.reserve()).isEqualTo(75);
-        assertThat(warnings).singleElement().asString().contains("lowered from 500 to " + limits.clients());
+        assertThat(warnings).singleElement().asString().contains("[connection-limit-lowered]", "500", "" + limits.clients());
     }
 
     @Test

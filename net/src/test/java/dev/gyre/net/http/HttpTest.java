@@ -3,6 +3,10 @@ package dev.gyre.net.http;
 import static dev.gyre.net.testing.Waiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Event;
+import dev.gyre.core.Problem;
+import dev.gyre.core.RpcError;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetOptions;
@@ -162,6 +166,34 @@ class HttpTest {
             for (var request : List.of("POST /", "GET /", "GET /status", "GET /page.js")) {
                 assertThat(raw(probes, request)).startsWith("HTTP/1.1 404");
             }
+        }
+    }
+
+    @Test
+    void codeOfAProblemIsInTheProbeTheStatusTheMetricsAndTheRefusal() throws Exception {
+        var loading = new Problem("loading", "wait");
+        try (NetNode<Msg, String> other = NetNode.start(NetSettings.of("n1").httpAt("localhost:0"), Msg.class, node -> {
+            node.monitoring().notReady("catalog", loading);
+            return (event, network) -> {
+                if (event instanceof Event.Received) {
+                    node.monitoring().ready("catalog");
+                    throw new RpcError(ErrorCode.ABORT, loading);
+                }
+            };
+        })) {
+            var port = other.httpAddress().orElseThrow();
+            var findings = "\"findings\":[{\"code\":\"loading\",\"text\":\"catalog: wait\"}]";
+            var series = "gyre_problem{code=\"loading\",node=\"n1\"} ";
+            assertThat(raw(port, "GET /health/ready")).contains(findings);
+            assertThat(raw(port, "GET /status")).contains(findings, "\"notReady\":[\"catalog: wait\"]");
+            assertThat(raw(port, "GET /metrics")).contains(series + 1);
+
+            try (var client = new LineClient(port)) {
+                assertThat(client.http("POST /", "", "{\"type\":\"echo\",\"echo\":\"a\"}"))
+                        .contains("\"problem\":\"loading\"");
+            }
+            assertThat(raw(port, "GET /status")).contains("\"findings\":[]");
+            assertThat(raw(port, "GET /metrics")).contains(series + 0);
         }
     }
 

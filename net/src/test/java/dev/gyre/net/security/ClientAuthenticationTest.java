@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import dev.gyre.core.Authorizer;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Role;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.NetNode;
@@ -199,13 +200,11 @@ class ClientAuthenticationTest {
         var exposed = PLAIN.listeningAt("0.0.0.0:0").insecure();
 
         assertThat(NodeSecurity.of(exposed, NetOptions.DEFAULT).warnings())
-                .singleElement()
-                .asString()
-                .contains("no client authentication");
+                .map(Problem::code)
+                .containsExactly("clients-not-authenticated");
         assertThat(NodeSecurity.of(exposed, withTokens()).warnings())
-                .singleElement()
-                .asString()
-                .contains("clear text");
+                .map(Problem::code)
+                .containsExactly("tokens-in-clear-text");
         assertThat(NodeSecurity.of(SECURE.listeningAt("0.0.0.0:0"), withTokens())
                         .warnings())
                 .isEmpty();

@@ -188,7 +188,7 @@ class TlsTest {
         assertThat(NodeSecurity.of(settings, NetOptions.DEFAULT).warnings())
                 .singleElement()
                 .asString()
-                .contains("DNS:n2");
+                .contains("[certificate-lacks-node-id]", "DNS:n2");
     }
 
     @Test

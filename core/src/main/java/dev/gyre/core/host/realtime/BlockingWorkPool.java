@@ -1,6 +1,7 @@
 package dev.gyre.core.host.realtime;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
@@ -46,7 +47,7 @@ final class BlockingWorkPool {
         if (!budget.tryReserve(weight)) {
             return Promise.of(Outcome.of(new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    "the requests that wait for background tasks of " + nodeId + " take too much memory")));
+                    NodeProblem.NODE_OVERLOADED.problem("the requests that wait for background tasks of " + nodeId + " take too much memory"))));
         }
         return threads.call(() -> Outcome.attempt(work), () -> budget.release(weight));
     }

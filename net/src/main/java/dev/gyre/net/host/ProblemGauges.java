@@ -1,0 +1,59 @@
+package dev.gyre.net.host;
+
+import dev.gyre.core.NodeProblem;
+import dev.gyre.core.Problem;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * The gauge {@code gyre_problem}, which counts a node's problems by their codes. The host cannot know the codes of its
+ * service in advance, so a series begins when its code is first seen, and is 0 once the problem has ended. Thread-safe.
+ */
+final class ProblemGauges implements MeterBinder {
+    /** Far more than Gyre has. A service that puts values into its codes must not exhaust the memory. */
+    private static final int MAX_CODES = 1000;
+
+    private final String nodeId;
+    private final Supplier<List<Problem>> problems;
+    private final List<MeterRegistry> registries = new ArrayList<>();
+
+    /** A stalled disk also holds up the thread that looks for new codes, so its series exists from the start. */
+    private final Set<String> codes = new TreeSet<>(List.of(NodeProblem.DISK_STALLED.id()));
+
+    ProblemGauges(String nodeId, Supplier<List<Problem>> problems) {
+        this.nodeId = nodeId;
+        this.problems = problems;
+    }
+
+    @Override
+    public synchronized void bindTo(MeterRegistry registry) {
+        registries.add(registry);
+        codes.forEach(code -> register(code, registry));
+    }
+
+    /** Adds a series for each code that has not been seen before. */
+    synchronized void exportNewCodes() {
+        for (var problem : problems.get()) {
+            if (codes.size() < MAX_CODES && codes.add(problem.code())) {
+                registries.forEach(registry -> register(problem.code(), registry));
+            }
+        }
+    }
+
+    private void register(String code, MeterRegistry registry) {
+        Gauge.builder("gyre.problem", () -> count(code))
+                .tags("node", nodeId, "code", code)
+                .description("Problems, and reasons for not being ready, that have this code.")
+                .register(registry);
+    }
+
+    private long count(String code) {
+        return problems.get().stream().map(Problem::code).filter(code::equals).count();
+    }
+}
