@@ -38,6 +38,8 @@ module dev.gyre.core {
             dev.gyre.raft,
             dev.gyre.replica,
             dev.gyre.stream;
+    exports dev.gyre.core.disk to
+            dev.gyre.stream;
     exports dev.gyre.core.harness to
             dev.gyre.junit,
             dev.gyre.maelstrom;

@@ -9,6 +9,7 @@ import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageException.Kind;
 import dev.gyre.core.StorageFile;
+import dev.gyre.core.disk.DiskError;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -277,12 +278,9 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
 
     /** Converts an I/O error to a {@link StorageException} of the matching kind. */
     static StorageException failure(Path file, String what, IOException e) {
-        // The JDK has no type for a full disk; this is the text of ENOSPC and EDQUOT.
-        String text = String.valueOf(e.getMessage());
-        boolean isFull = text.contains("No space left") || text.contains("quota exceeded");
-        return isFull
+        return DiskError.of(e) == DiskError.FULL
                 ? new StorageException(
-                        Kind.FULL, file + " " + what + ": " + text + ". Free some disk space and restart the node", e)
+                        Kind.FULL, file + " " + what + ": " + e.getMessage() + ". Free some disk space and restart the node", e)
                 : new StorageException(Kind.FAILED, file + " " + what + ": " + e, e);
     }
 

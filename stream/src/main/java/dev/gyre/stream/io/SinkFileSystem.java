@@ -1,6 +1,7 @@
 package dev.gyre.stream.io;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.core.disk.DiskError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,7 +15,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 
 /**
@@ -72,9 +72,7 @@ class SinkFileSystem {
     }
 
     static StorageException failure(Path path, String what, IOException e) {
-        var message = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
-        boolean isFull =
-                message.contains("no space left") || message.contains("quota") || message.contains("not enough space");
+        boolean isFull = DiskError.of(e) == DiskError.FULL;
         var remedy = switch (e) {
             case NoSuchFileException missing -> "it does not exist; create it, or correct the path";
             case AccessDeniedException denied -> "permission is denied; grant access to the user that runs the job";

@@ -3,8 +3,8 @@ package dev.gyre.stream.snapshot;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.disk.DiskError;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -18,12 +18,11 @@ final class FolderErrors {
      * @param what the failure, such as "cannot be written"
      */
     static <T> Outcome<T> failed(Path folder, Path file, String what, IOException e) {
-        // The JDK has no types for full and read-only disks; these are the texts of ENOSPC, EDQUOT and EROFS.
-        var text = String.valueOf(e.getMessage());
-        if (text.contains("No space left") || text.contains("quota exceeded")) {
+        var error = DiskError.of(e);
+        if (error == DiskError.FULL) {
             return StoreOutcomeFactory.failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    file + " " + what + ": " + text
+                    file + " " + what + ": " + e.getMessage()
                             + ". Free some disk space; the next snapshot is attempted as usual");
         }
         if (!Files.isDirectory(folder)) {
@@ -32,7 +31,7 @@ final class FolderErrors {
                     file + " " + what + ": the folder " + missing(folder)
                             + " does not exist. Create it, or mount its disk");
         }
-        if (e instanceof AccessDeniedException || text.contains("Read-only file system")) {
+        if (error == DiskError.DENIED) {
             return StoreOutcomeFactory.failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
                     file + " " + what + ": " + e + ". Give this process write access to " + folder

@@ -1,0 +1,5 @@
+/** The classification of the errors that file systems report. */
+@NullMarked
+package dev.gyre.core.disk;
+
+import org.jspecify.annotations.NullMarked;
