@@ -2,7 +2,7 @@ package dev.gyre.flink;
 
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.CompatibilityReport.Finding;
-import dev.gyre.stream.api.CompatibilityReport.Verdict;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.hosted.HostedStage;
 import dev.gyre.stream.manifest.Compatibility;
@@ -132,12 +132,11 @@ final class ManifestState {
     }
 
     private static Finding stranded(String name, String uid, String storedUid) {
-        return new Finding(
+        return Finding.refusal(
                 name,
-                Verdict.REFUSE,
-                "runs in the Flink operator \"" + uid + "\", but the checkpoint has its state in \"" + storedUid
+                OperatorProblem.STATE_IN_OTHER_FLINK_OPERATOR.problem("runs in the Flink operator \"" + uid + "\", but the checkpoint has its state in \"" + storedUid
                         + "\", and Flink cannot move state between operators: restore the source, key or join that"
                         + " precedes it, with its name, or start with an empty state under a new name and discard the old"
-                        + " state with flow.dropState(\"" + name + "\")");
+                        + " state with flow.dropState(\"" + name + "\")"));
     }
 }

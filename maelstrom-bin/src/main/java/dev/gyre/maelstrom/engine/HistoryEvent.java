@@ -3,6 +3,7 @@ package dev.gyre.maelstrom.engine;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.maelstrom.json.Json;
+import dev.gyre.maelstrom.nemesis.Faults;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
@@ -50,7 +51,7 @@ public record HistoryEvent(
 
     /** Returns whether this step starts its fault, and the nemesis did not have to skip it. */
     public boolean injectsFault() {
-        return startsFault() && !value.asText().startsWith("skipped:");
+        return startsFault() && !value.asText().startsWith(Faults.SKIPPED);
     }
 
     /** Returns the kind of this step's fault, such as {@code partition}. */

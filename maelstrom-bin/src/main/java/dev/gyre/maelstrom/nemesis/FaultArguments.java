@@ -7,7 +7,7 @@ import java.util.random.RandomGenerator;
 
 /** Helpers for choosing, validating and describing the targets of faults. */
 final class FaultArguments {
-    static final String NO_LINKS = "skipped: there is only one node";
+    static final String NO_LINKS = Faults.SKIPPED + "there is only one node";
 
     /** Separates the parts of a target, such as a node and what happens to it. */
     static final String SEPARATOR = ":";

@@ -10,6 +10,9 @@ import java.util.stream.Stream;
 
 /** The faults that the command line knows, by name. */
 public final class Faults {
+    /** The marker with which the value of a skipped fault begins. It is part of the format of stored histories. */
+    public static final String SKIPPED = "skipped: ";
+
     /** The fault that empties the disk of one node while the others have the data. */
     public static final String WIPE = "wipe";
 

@@ -37,7 +37,7 @@ record MembershipFault(Optional<MembershipChanger> changer) implements Fault {
     public String inject(FaultTarget target, List<String> what) {
         var node = FaultArguments.oneNode(name(), what, target.nodes());
         if (target.nodes().size() < NODES_MIN) {
-            return "skipped: there are fewer than " + NODES_MIN + " nodes";
+            return Faults.SKIPPED + "there are fewer than " + NODES_MIN + " nodes";
         }
         changer.orElseThrow().exclude(Optional.of(node));
         return FaultArguments.group(what);

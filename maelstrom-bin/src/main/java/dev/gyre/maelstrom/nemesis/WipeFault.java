@@ -40,11 +40,11 @@ record WipeFault(Optional<CatchUpPoller> processes) implements Fault {
     public String inject(FaultTarget target, List<String> what) {
         var victim = FaultArguments.oneNode(name(), what, target.nodes());
         if (target.nodes().size() == 1) {
-            return "skipped: there is only one node";
+            return Faults.SKIPPED + "there is only one node";
         }
         for (var node : target.nodes()) {
             if (!hasCaughtUp(target, node)) {
-                return "skipped: " + node + " does not report that it has replicated data";
+                return Faults.SKIPPED + node + " does not report that it has replicated data";
             }
         }
         target.kill(victim);

@@ -11,7 +11,6 @@ import io.netty.util.ByteProcessor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,6 @@ final class RequestParser {
     private static final ByteProcessor BLANK = b -> b == ' ' || b == '\t' || b == '\r' || b == '\n';
 
     /** The column in an error message. It is removed, because it counts the prefix that the client has not sent. */
-    private static final Pattern COLUMN = Pattern.compile(" \\(at column \\d+\\)$");
 
     private final LineDecoder withPayload = new LineDecoder();
 
@@ -75,7 +73,7 @@ final class RequestParser {
                 // A body may have a field of its own that is called "body".
                 return decode(decoder, bodyPrefix, line, first, "}", lineNumber);
             } catch (MalformedLine notABody) {
-                throw withoutColumn(notAMessage);
+                throw notAMessage.withoutColumn();
             }
         }
     }
@@ -99,7 +97,7 @@ final class RequestParser {
             }
             return message;
         } catch (MalformedLine e) {
-            throw withoutColumn(e);
+            throw e.withoutColumn();
         }
     }
 
@@ -127,10 +125,6 @@ final class RequestParser {
         if (next >= 0 && text.getByte(next) == '}') {
             throw new MalformedLine("a message must have a \"type\", such as {\"type\":\"read\",\"key\":1}");
         }
-    }
-
-    private static MalformedLine withoutColumn(MalformedLine e) {
-        return new MalformedLine(COLUMN.matcher(String.valueOf(e.getMessage())).replaceFirst(""));
     }
 
     private static LineMessage decode(

@@ -1,8 +1,10 @@
 package dev.gyre.stream.api;
 
+import dev.gyre.core.Problem;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -33,9 +35,36 @@ public record CompatibilityReport(List<Finding> findings, List<String> notes) {
      *
      * @param operator the name of a source, a sink or a stateful operator
      * @param explanation what has changed, with the old and the new value, and for a refusal what to do; empty if there
-     *     is nothing to say. It is meant for people, and its wording may change between releases
+     *     is nothing to say. It is meant for people, and its wording may change between releases. If the finding has
+     *     a {@linkplain #problem code}, that follows in brackets
      */
-    public record Finding(String operator, Verdict verdict, String explanation) {}
+    public record Finding(String operator, Verdict verdict, String explanation) {
+        /** The form of {@link Problem#toString}. A further component would break the record patterns of programs. */
+        private static final Pattern CODED = Pattern.compile("(?s)(.*) \\[([a-z0-9-]+)]");
+
+        /**
+         * Returns a finding with the verdict {@link Verdict#REFUSE}.
+         *
+         * @since 0.4.0
+         */
+        public static Finding refusal(String operator, Problem problem) {
+            return new Finding(operator, Verdict.REFUSE, problem.toString());
+        }
+
+        /**
+         * Returns the explanation with its {@linkplain OperatorProblem code}, if the finding is a refusal or stored
+         * state is discarded. A refusal with several causes has the code of the first.
+         *
+         * @since 0.4.0
+         */
+        public Optional<Problem> problem() {
+            var parts = CODED.matcher(explanation);
+            if ((verdict == Verdict.REFUSE || verdict == Verdict.DROP) && parts.matches()) {
+                return Optional.of(new Problem(parts.group(2), parts.group(1)));
+            }
+            return verdict == Verdict.REFUSE ? Optional.of(Problem.unclassified(explanation)) : Optional.empty();
+        }
+    }
 
     /** Creates a report with copies of the lists. */
     public CompatibilityReport {

@@ -3,10 +3,10 @@ package dev.gyre.stream.api;
 import dev.gyre.core.ProblemCode;
 
 /**
- * The codes of the notices that operators, sources and sinks put into a job's status. A notice about a present
- * condition disappears when its cause does. One about a past event, such as dropped records, stays until the worker
- * restarts. A custom connector may use these codes, or those of its own {@link ProblemCode} enum. Later releases may
- * add constants.
+ * The codes of the notices that operators, sources and sinks put into a job's status, and of the findings in a
+ * {@link CompatibilityReport}. A notice about a present condition disappears when its cause does. One about a past
+ * event, such as dropped records, stays until the worker restarts. A custom connector may use these codes, or those of
+ * its own {@link ProblemCode} enum. Later releases may add constants.
  *
  * @see Source.Partition#partitionFindings
  * @see Sink.Writer#statusFinding
@@ -108,5 +108,33 @@ public enum OperatorProblem implements ProblemCode {
     /** A replication slot keeps much of the server's log. */
     SLOT_RETAINS_LOG,
     /** A table was loaded from the start, although its replication slot existed. */
-    SLOT_ALREADY_EXISTED
+    SLOT_ALREADY_EXISTED,
+    /** The program has another number of key groups than the snapshot. */
+    KEY_GROUPS_CHANGED,
+    /** The snapshot has state under a name that the program lacks. */
+    STATE_WITHOUT_OPERATOR,
+    /** A name belongs to another kind of operator than in the snapshot. */
+    OPERATOR_KIND_CHANGED,
+    /** A parameter on which stored state depends has changed, such as the size of a window. */
+    OPERATOR_PARAMETER_CHANGED,
+    /** Stored state refers to something else than the program does, such as another table or topic. */
+    OPERATOR_IDENTITY_CHANGED,
+    /** An operator reads another branch of the job than in the snapshot. */
+    OPERATOR_REWIRED,
+    /** The inputs of a join have changed sides. */
+    JOIN_SIDES_SWAPPED,
+    /** A component of a stored type has other type arguments than in the snapshot. */
+    STATE_TYPE_CHANGED,
+    /** The program cannot restore an operator's stored state. */
+    STATE_UNREADABLE,
+    /** A new operator would miss the stored rows of its table or broadcast. */
+    NEW_OPERATOR_MISSES_ROWS,
+    /** A source reads the log of its own cluster, and so cannot start from a savepoint. */
+    LOG_SOURCE_NOT_PORTABLE,
+    /** State would have to move between two of Flink's operators. */
+    STATE_IN_OTHER_FLINK_OPERATOR,
+    /** Stored state is discarded, as the program asks. */
+    STATE_DROPPED,
+    /** The prepared output of a removed sink is lost, unless the old job has committed it. */
+    PREPARED_OUTPUT_DROPPED
 }

@@ -18,6 +18,7 @@ public final class PermanentFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String operator;
+    private final String reason;
 
     /**
      * Creates a failure whose message is the quoted operator name, a space, and {@code reason}.
@@ -28,17 +29,28 @@ public final class PermanentFailure extends RuntimeException {
     public PermanentFailure(String operator, String reason) {
         super("\"" + operator + "\" " + reason);
         this.operator = operator;
+        this.reason = reason;
     }
 
     /** Creates a failure as {@link #PermanentFailure(String, String)} does, with the exception that caused it. */
     public PermanentFailure(String operator, String reason, Throwable cause) {
         super("\"" + operator + "\" " + reason, cause);
         this.operator = operator;
+        this.reason = reason;
     }
 
     /** Returns the name of the operator, source or sink that failed. */
     public String operator() {
         return operator;
+    }
+
+    /**
+     * Returns what is wrong and what to do, without the operator's name.
+     *
+     * @since 0.4.0
+     */
+    public String reason() {
+        return reason;
     }
 
     /** Returns the first {@code PermanentFailure} among {@code failure} and its causes, if there is one. */

@@ -3,6 +3,7 @@ package dev.gyre.stream.codec;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.Internal;
 import dev.gyre.stream.api.Change;
+import dev.gyre.stream.types.UnserializableType;
 import java.lang.reflect.Modifier;
 import java.time.ZoneId;
 import java.util.Arrays;
@@ -366,12 +367,9 @@ public final class Types {
                 || Arrays.stream(type.getInterfaces()).anyMatch(each -> shares(each, other));
     }
 
-    /**
-     * Returns the exception for a value of an unsupported class. {@code StateTypeSignature} finds the operator at fault
-     * by searching the message for the type's name followed by " is not among".
-     */
+    /** Returns the exception for a value of an unsupported class. */
     static IllegalArgumentException unknown(Class<?> type, String where) {
-        return new IllegalArgumentException(where + ": " + type.getTypeName()
+        return new UnserializableType(type, where + ": " + type.getTypeName()
                 + " is not among the types that this job can serialize; " + remedy(type));
     }
 

@@ -6,6 +6,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.CompatibilityReport.Finding;
 import dev.gyre.stream.api.CompatibilityReport.Verdict;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.checkpoint.RestoredState;
@@ -132,11 +133,10 @@ public final class SnapshotCheck {
         Compatibility.compareKeyGroups(savepoint.groups(), plan.program()).ifPresent(refusals::add);
         for (var vertex : plan.vertices()) {
             if (vertex.part() instanceof Vertex.Part.Reads(LogSource<?> log)) {
-                refusals.add(new Finding(
+                refusals.add(Finding.refusal(
                         vertex.name(),
-                        Verdict.REFUSE,
-                        "reads the log of its own cluster, and positions in that log are meaningless in another"
-                                + " cluster: upgrade the job on its own data folders instead"));
+                        OperatorProblem.LOG_SOURCE_NOT_PORTABLE.problem("reads the log of its own cluster, and positions in that log are meaningless in another"
+                                + " cluster: upgrade the job on its own data folders instead")));
             }
         }
         return of(savepoint, known).dryRun(plan, types, refusals);
@@ -222,8 +222,7 @@ public final class SnapshotCheck {
             }
             return new Finding(name, moved > 0 ? Verdict.MIGRATE : finding.verdict(), String.join("; ", details));
         } catch (PermanentFailure refusal) {
-            var reason = String.valueOf(refusal.getMessage()).substring(("\"" + refusal.operator() + "\" ").length());
-            return new Finding(name, Verdict.REFUSE, reason);
+            return Finding.refusal(name, OperatorProblem.STATE_UNREADABLE.problem(refusal.reason()));
         }
     }
 

@@ -3,6 +3,7 @@ package dev.gyre.stream.manifest;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.CompatibilityReport.Finding;
 import dev.gyre.stream.api.CompatibilityReport.Verdict;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,11 +47,10 @@ public final class Compatibility {
         int groups = program.manifest().keyGroups();
         return groups == stored
                 ? Optional.empty()
-                : Optional.of(new Finding(
+                : Optional.of(Finding.refusal(
                         KEY_GROUPS,
-                        Verdict.REFUSE,
-                        "cannot be changed: the snapshot has " + stored + " key groups, but the job has " + groups
-                                + ", so keys would not find their state; pass " + stored + " to Job.named"));
+                        OperatorProblem.KEY_GROUPS_CHANGED.problem("cannot be changed: the snapshot has " + stored + " key groups, but the job has " + groups
+                                + ", so keys would not find their state; pass " + stored + " to Job.named")));
     }
 
     /** Returns the failure that stops a job whose report has refusals. It names the first, and explains all. */
@@ -59,9 +59,9 @@ public final class Compatibility {
         if (refusals.isEmpty()) {
             return Optional.empty();
         }
-        var reason = new StringBuilder(refusals.getFirst().explanation());
+        var reason = new StringBuilder(refusals.getFirst().problem().orElseThrow().text());
         for (var further : refusals.subList(1, refusals.size())) {
-            reason.append(". Also, \"" + further.operator() + "\" " + further.explanation());
+            reason.append(". Also, \"" + further.operator() + "\" " + further.problem().orElseThrow().text());
         }
         return Optional.of(new PermanentFailure(refusals.getFirst().operator(), reason.toString()));
     }
@@ -103,24 +103,21 @@ public final class Compatibility {
             return new Finding(name, Verdict.DROP, "has no state in the snapshot");
         }
         if (!program.dropped().contains(name)) {
-            return new Finding(
+            return Finding.refusal(
                     name,
-                    Verdict.REFUSE,
-                    "has state in the snapshot to restore, but this job has no operator, source or sink of that name: "
+                    OperatorProblem.STATE_WITHOUT_OPERATOR.problem("has state in the snapshot to restore, but this job has no operator, source or sink of that name: "
                             + "restore the name, or discard the state with flow.dropState(\"" + name
-                            + "\"), or start in a new folder");
+                            + "\"), or start in a new folder"));
         }
         boolean isSink = stored.manifest()
                 .map(manifest -> manifest.operators().get(name))
                 .filter(former -> former.kind().equals(Declaration.SINK.kind()))
                 .isPresent();
-        return new Finding(
-                name,
-                Verdict.DROP,
-                isSink
-                        ? "has prepared output, which is lost unless the old job has committed it, as it does when it"
-                                + " is suspended"
-                        : "has state, which dropState discards");
+        var problem = isSink
+                ? OperatorProblem.PREPARED_OUTPUT_DROPPED.problem("has prepared output, which is lost unless the old job has committed it, as it does when it"
+                                + " is suspended")
+                : OperatorProblem.STATE_DROPPED.problem("has state, which dropState discards");
+        return new Finding(name, Verdict.DROP, problem.toString());
     }
 
     /** Judges by the only evidence that an old snapshot has: whether the state is keyed. */
@@ -128,11 +125,10 @@ public final class Compatibility {
         boolean isConnector = current.kind().equals(Declaration.SOURCE.kind())
                 || current.kind().equals(Declaration.SINK.kind());
         if (isConnector && stored.keyedNames().contains(name)) {
-            return new Finding(
+            return Finding.refusal(
                     name,
-                    Verdict.REFUSE,
-                    "is a " + current.kind() + ", but the snapshot has keyed state under that name: "
-                            + OperatorChanges.advice(name));
+                    OperatorProblem.OPERATOR_KIND_CHANGED.problem("is a " + current.kind() + ", but the snapshot has keyed state under that name: "
+                            + OperatorChanges.advice(name)));
         }
         return new Finding(name, stored.names().contains(name) ? Verdict.KEEP : Verdict.NEW, "");
     }

@@ -1,12 +1,15 @@
 package dev.gyre.stream.manifest;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.CompatibilityReport.Finding;
 import dev.gyre.stream.api.CompatibilityReport.Verdict;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.manifest.Manifest.Input;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -26,9 +29,9 @@ final class OperatorChanges {
      *
      * @param verdict the consequence if the operator has stored state
      * @param what gives both values
-     * @param why for a refusal, the harm and the remedy
+     * @param why for a refusal, the code, the harm and the remedy
      */
-    private record Change(Verdict verdict, String what, String why) {}
+    private record Change(Verdict verdict, String what, Optional<Problem> why) {}
 
     OperatorChanges(String name, Manifest stored, Program program) {
         this.name = name;
@@ -54,7 +57,7 @@ final class OperatorChanges {
 
     void compare(Manifest.Operator former, Manifest.Operator current) {
         if (!former.kind().equals(current.kind())) {
-            refuse(differs("kind", current.kind(), former.kind()), "the state would be misread");
+            refuse(OperatorProblem.OPERATOR_KIND_CHANGED, differs("kind", current.kind(), former.kind()), "the state would be misread");
             return;
         }
         for (var parameter : program.parameters().getOrDefault(name, List.of())) {
@@ -78,14 +81,13 @@ final class OperatorChanges {
                     : parameter.rule() == Declaration.Rule.DERIVED && withState.contains(parameter.value());
             var input = isCopy ? "broadcast" : "table";
             if (missesState && !program.accepted().contains(new Program.AcceptedChange(name, parameter.name(), ""))) {
-                return new Finding(
+                return Finding.refusal(
                         name,
-                        Verdict.REFUSE,
-                        "is new, and would miss the rows that the " + input + " " + literal(parameter.value())
+                        OperatorProblem.NEW_OPERATOR_MISSES_ROWS.problem("is new, and would miss the rows that the " + input + " " + literal(parameter.value())
                                 + " has in the snapshot: build that " + input
                                 + " again under a new name, from the start of its"
                                 + " input, or, if only later changes matter, call flow.acceptChange(" + literal(name)
-                                + ", " + literal(parameter.name()) + ", \"\")");
+                                + ", " + literal(parameter.name()) + ", \"\")"));
             }
         }
         return new Finding(name, Verdict.NEW, "");
@@ -106,14 +108,14 @@ final class OperatorChanges {
         for (var type : all) {
             for (var member : TypeChanges.retyped(type, stored, program.manifest())) {
                 refuseUnlessAccepted(
-                        differs(member.member() + " of type", member.current(), member.former()),
+                        OperatorProblem.STATE_TYPE_CHANGED, differs(member.member() + " of type", member.current(), member.former()),
                         "stored values would have elements of the wrong type",
                         member.member(),
                         member.former());
             }
             for (var member : TypeChanges.added(type, stored, program.manifest())) {
                 var where = ofKeys.contains(type) ? " in its keys, which are re-keyed" : " in its state";
-                changes.add(new Change(Verdict.MIGRATE, "has the new component " + member + where, ""));
+                changes.add(new Change(Verdict.MIGRATE, "has the new component " + member + where, Optional.empty()));
             }
         }
     }
@@ -121,15 +123,15 @@ final class OperatorChanges {
     private void compare(Declaration.Parameter parameter, String former) {
         var what = differs(parameter.name(), parameter.value(), former);
         switch (parameter.rule()) {
-            case FIXED -> refuse(what, parameter.reason());
+            case FIXED -> refuse(OperatorProblem.OPERATOR_PARAMETER_CHANGED, what, parameter.reason());
             case MAY_DECREASE -> {
                 if (Duration.parse(parameter.value()).compareTo(Duration.parse(former)) > 0) {
-                    refuse(what, parameter.reason());
+                    refuse(OperatorProblem.OPERATOR_PARAMETER_CHANGED, what, parameter.reason());
                 } else {
                     allow(what);
                 }
             }
-            case IDENTITY, DERIVED -> refuseUnlessAccepted(what, parameter.reason(), parameter.name(), former);
+            case IDENTITY, DERIVED -> refuseUnlessAccepted(OperatorProblem.OPERATOR_IDENTITY_CHANGED, what, parameter.reason(), parameter.name(), former);
             case COPIED, FREE -> allow(what);
         }
     }
@@ -142,15 +144,13 @@ final class OperatorChanges {
                 : "reads " + describe(current.inputs()) + ", but in the snapshot it reads " + describe(former.inputs());
         if (areSwapped(former.inputs(), current.inputs())) {
             refuseUnlessAccepted(
-                    what,
-                    "its sides are swapped, so stored records would be joined with records of their own side",
+                    OperatorProblem.JOIN_SIDES_SWAPPED, what, "its sides are swapped, so stored records would be joined with records of their own side",
                     "left input",
                     String.join(", ", former.inputs().getFirst().operators()));
         } else if (isRewired(formerSources, sources(current))
                 && !current.kind().equals(Declaration.SINK.kind())) { // prepared output does not depend on its origin
             refuseUnlessAccepted(
-                    what,
-                    "its state stems from another branch of the job, as when two names are swapped",
+                    OperatorProblem.OPERATOR_REWIRED, what, "its state stems from another branch of the job, as when two names are swapped",
                     "sources",
                     String.join(", ", formerSources));
         } else {
@@ -212,22 +212,22 @@ final class OperatorChanges {
     }
 
     private void allow(String what) {
-        changes.add(new Change(Verdict.KEEP, what, ""));
+        changes.add(new Change(Verdict.KEEP, what, Optional.empty()));
     }
 
-    private void refuse(String what, String harm) {
-        changes.add(new Change(Verdict.REFUSE, what, harm + "; " + remedy()));
+    private void refuse(OperatorProblem code, String what, String harm) {
+        changes.add(new Change(Verdict.REFUSE, what, Optional.of(code.problem(harm + "; " + remedy()))));
     }
 
-    private void refuseUnlessAccepted(String what, String harm, String property, String former) {
+    private void refuseUnlessAccepted(OperatorProblem code, String what, String harm, String property, String former) {
         if (program.accepted().contains(new Program.AcceptedChange(name, property, former))) {
             allow(what);
         } else {
             changes.add(new Change(
                     Verdict.REFUSE,
                     what,
-                    harm + "; " + remedy() + ", or, if the state is still valid, call flow.acceptChange("
-                            + literal(name) + ", " + literal(property) + ", " + literal(former) + ")"));
+                    Optional.of(code.problem(harm + "; " + remedy() + ", or, if the state is still valid, call flow.acceptChange("
+                            + literal(name) + ", " + literal(property) + ", " + literal(former) + ")"))));
         }
     }
 
@@ -243,8 +243,8 @@ final class OperatorChanges {
         if (!refusals.isEmpty()) {
             var what = String.join(", and ", refusals.stream().map(Change::what).toList());
             var why = String.join(
-                    "; ", refusals.stream().map(Change::why).distinct().toList());
-            return new Finding(name, Verdict.REFUSE, what + ": " + why);
+                    "; ", refusals.stream().map(change -> change.why.orElseThrow().text()).distinct().toList());
+            return Finding.refusal(name, new Problem(refusals.getFirst().why.orElseThrow().code(), what + ": " + why));
         }
         boolean migrates = hasState && changes.stream().anyMatch(change -> change.verdict == Verdict.MIGRATE);
         return new Finding(

@@ -184,9 +184,9 @@ public final class StateTypeSignature {
         return isConfirmed;
     }
 
-    /** Returns whether a serialization error's message names one of these types as unregistered. */
-    public boolean isNamedIn(String message) {
-        return typeNames().stream().anyMatch(name -> message.contains(name + " is not among"));
+    /** Returns whether keys or state contain an unregistered class, which is recorded under its full name. */
+    public boolean hasUnregistered(Class<?> type) {
+        return typeNames().contains(type.getTypeName());
     }
 
     /**

@@ -52,6 +52,11 @@ public final class OperatorNotices {
         log();
     }
 
+    /** Keeps only the counts of records, because the worker has been closed while the job goes on. */
+    public void keepCounts() {
+        update(latest.stream().filter(entry -> entry.notice().count() > 0).toList());
+    }
+
     /** Returns this worker's latest notices, merged with those of other workers that are known here. */
     public List<Problem> findings() {
         return findings(board.share(workerId, latest));

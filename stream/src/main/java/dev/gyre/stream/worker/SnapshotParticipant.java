@@ -13,6 +13,7 @@ import dev.gyre.stream.operator.ArrivalClock;
 import dev.gyre.stream.operator.KeyedStateOperator;
 import dev.gyre.stream.stage.OperatorChain;
 import dev.gyre.stream.stage.Stages;
+import dev.gyre.stream.types.UnserializableType;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -167,19 +168,20 @@ final class SnapshotParticipant {
             return part.advance(stages::haveSinksCommitted);
         } catch (IllegalArgumentException e) {
             throw new PermanentFailure(
-                    operatorNamedBy(String.valueOf(e.getMessage())),
+                    operatorAtFault(e),
                     "has state that cannot be stored in a snapshot: " + e.getMessage(),
                     e);
         }
     }
 
     /**
-     * Returns the name of the operator whose state has a type that {@code message} mentions, or else of all candidates.
+     * Returns the name of the operator whose state has the type that cannot be serialized, or else of all candidates.
      */
-    private String operatorNamedBy(String message) {
+    private String operatorAtFault(IllegalArgumentException failure) {
         var all = stages.keyedOperators();
         return all.stream()
-                .filter(operator -> operator.types(settings.types()).isNamedIn(message))
+                .filter(operator -> failure instanceof UnserializableType unknown
+                        && operator.types(settings.types()).hasUnregistered(unknown.type()))
                 .findFirst()
                 .map(KeyedStateOperator::name)
                 .orElseGet(() -> all.stream().map(KeyedStateOperator::name).collect(Collectors.joining("\" or \"")));

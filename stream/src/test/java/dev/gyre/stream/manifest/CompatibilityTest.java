@@ -4,9 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.CompatibilityReport.Finding;
 import dev.gyre.stream.api.CompatibilityReport.Verdict;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.manifest.Manifest.Input;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +63,26 @@ class CompatibilityTest {
                 .containsExactly("depends on the sources \"other\", but in the snapshot on \"in\"");
     }
 
+    private static String refusalCode(Program old, Program next) {
+        var stored = new StoredState(Optional.of(old.manifest()), Set.of("n"), Set.of("n"));
+        return Compatibility.compare(stored, next).refusals().getFirst().problem().orElseThrow().code();
+    }
+
+    @Test
+    void refusalHasTheCodeOfItsCause() {
+        var windows = program(Declaration.of("windows").fixed("size", 1, "harm"));
+        assertThat(refusalCode(windows, program(Declaration.of("windows").fixed("size", 2, "harm"))))
+                .isEqualTo(OperatorProblem.OPERATOR_PARAMETER_CHANGED.id());
+        assertThat(refusalCode(windows, program(Declaration.SINK)))
+                .isEqualTo(OperatorProblem.OPERATOR_KIND_CHANGED.id());
+        assertThat(refusalCode(join(input("a", "k"), input("b", "k")), join(input("b", "k"), input("a", "k"))))
+                .isEqualTo(OperatorProblem.JOIN_SIDES_SWAPPED.id());
+        assertThat(refusalCode(
+                        program(Declaration.SOURCE.identifiedBy(Map.of("table", "a [b]\n"), "harm")),
+                        program(Declaration.SOURCE.identifiedBy(Map.of("table", "c"), "harm"))))
+                .isEqualTo(OperatorProblem.OPERATOR_IDENTITY_CHANGED.id());
+    }
+
     @Test
     void nameWithoutStateMayChangeInAnyWay() {
         var old = program(Declaration.of("windows").fixed("size", 1, "harm"));
@@ -82,6 +104,9 @@ class CompatibilityTest {
         var stored = new StoredState(Optional.empty(), Set.of("gone", "n"), Set.of("n"));
         CompatibilityReport report = Compatibility.compare(stored, program(Declaration.KEYED_STATE));
         assertThat(report.findings()).extracting(Finding::verdict).containsExactly(Verdict.REFUSE, Verdict.KEEP);
+        assertThat(report.findings())
+                .extracting(finding -> finding.problem().map(Problem::code))
+                .containsExactly(Optional.of(OperatorProblem.STATE_WITHOUT_OPERATOR.id()), Optional.empty());
         assertThat(report.notes()).singleElement().asString().contains("no manifest");
         assertThat(Compatibility.refusal(Compatibility.compare(stored, program(Declaration.SINK)))
                         .orElseThrow())

@@ -2,8 +2,10 @@ package dev.gyre.stream.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.Keyed;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.seeded.SeededRun;
 import dev.gyre.stream.seeded.SeededRun.Timed;
 import java.util.ArrayList;
@@ -19,35 +21,50 @@ import java.util.regex.Pattern;
 final class Comparison {
     private static final Pattern NODE_NAME = Pattern.compile("\\bn\\d+");
 
+    /** The notices about records that were out of order, after which the output may differ from the model's. */
+    private static final List<OperatorProblem> EXCUSES = List.of(
+            OperatorProblem.LATE_RECORDS_DROPPED,
+            OperatorProblem.LATE_RECORDS_PROCESSED,
+            OperatorProblem.LATE_BROADCAST_RECORDS,
+            OperatorProblem.RECORDS_OVERTAKEN);
+
+    /** The notices about records that the model leaves out as well. Any other notice about records is a fault. */
+    private static final List<OperatorProblem> MODELLED =
+            List.of(OperatorProblem.FAILED_RECORDS_SKIPPED, OperatorProblem.FAILED_RECORDS_DIVERTED);
+
     private final SeededRun run;
     private final Set<Feature> features;
 
     /** Whether all partitions end only after a last silence. Otherwise one that has ended may be ahead of an idle one. */
     private final boolean endsInSilence;
 
-    /** By node, the notices about records that were out of order. */
-    private final Map<String, List<String>> notices = new HashMap<>();
+    /** By node, the notices about records, except for the modelled ones. */
+    private final Map<String, List<Problem>> notices = new HashMap<>();
 
     Comparison(SeededRun run, Set<Feature> features, boolean endsInSilence) {
         this.run = run;
         this.features = features;
         this.endsInSilence = endsInSilence;
         for (var entry : run.notices()) {
-            var text = entry.notice().text();
+            var problem = entry.notice().problem();
             var name = NODE_NAME.matcher(entry.operator());
-            if (entry.notice().count() > 0 && !text.startsWith("failed") && name.find()) {
+            if (entry.notice().count() > 0 && MODELLED.stream().noneMatch(problem::is) && name.find()) {
                 notices.computeIfAbsent(name.group(), first -> new ArrayList<>())
-                        .add(text);
+                        .add(problem);
             }
         }
     }
 
-    private List<String> noticesOf(Node node) {
+    private List<Problem> noticesOf(Node node) {
         return notices.getOrDefault(node.name, List.of());
     }
 
+    private static boolean isExcuse(Problem problem) {
+        return EXCUSES.stream().anyMatch(problem::is);
+    }
+
     private boolean isExcused(Node node) {
-        return !noticesOf(node).isEmpty() || (features.contains(Feature.RESUME) && node.has(Node.Trait.DEPENDS_ON_END));
+        return noticesOf(node).stream().anyMatch(Comparison::isExcuse) || (features.contains(Feature.RESUME) && node.has(Node.Trait.DEPENDS_ON_END));
     }
 
     /** Returns whether the output of a node has to be exactly the expected one. */
@@ -67,7 +84,7 @@ final class Comparison {
     void check(Node node) {
         assertThat(noticesOf(node))
                 .as("the notices of %s", node)
-                .noneMatch(text -> text.contains("never been added") || !mayReport(node));
+                .allMatch(problem -> isExcuse(problem) && mayReport(node));
         if (node.rows.isPresent()) {
             checkTable(node);
         } else if (node.has(Node.Trait.FINAL)) {
@@ -120,7 +137,7 @@ final class Comparison {
                     .get()
                     .apply(node.inputs.stream().map(this::lastRows).toList()));
         }
-        boolean hasLostNothing = noticesOf(node).stream().noneMatch(text -> text.contains("dropped"));
+        boolean hasLostNothing = noticesOf(node).stream().noneMatch(problem -> problem.is(OperatorProblem.LATE_RECORDS_DROPPED));
         return node.has(Node.Trait.CONVERGES) && isExact(node.inputs.getFirst()) && hasLostNothing
                 ? Optional.of(node.history().at(Long.MAX_VALUE))
                 : Optional.empty();
