@@ -37,7 +37,6 @@ class DeterminismTest {
         "dev.gyre.stream.routes..", // serves requests with the futures of a handle, and waits for remote jobs
         "dev.gyre.stream.connector..", // the threads on which connectors wait for other systems
         "dev.gyre.stream.writeahead..", // waits for the destinations of sinks so that no worker has to
-        "dev.gyre.stream.store..", // likewise for the buckets and folders of complete files
         "dev.gyre.rocksdb..", // keeps working files, which the threads of a process share
         "dev.gyre.s3..", // waits for object stores, on the background threads of a node
         "dev.gyre.jdbc..", // waits for databases so that no worker has to
@@ -65,7 +64,10 @@ class DeterminismTest {
             "dev.gyre.stream.node.NodeCalls", // times out the calls of other threads
             "dev.gyre.stream.LocalJob$Rehearsal", // starts a warm-up job and waits for it
             "dev.gyre.stream.testing.Patience", // waits for the threads of a source under test
-            "dev.gyre.stream.io.FileStat", // compares a file's modification time with the machine's clock
+            "dev.gyre.stream.files.StoreFetcher", // reads a bucket on a background thread, and dates missing files
+            "dev.gyre.stream.files.StagedParts", // draws names that no other process uses
+            "dev.gyre.stream.files.StagedPublisher", // likewise
+            "dev.gyre.stream.files.FileStat", // compares a file's modification time with the machine's clock
             "dev.gyre.stream.state.HeapGauge$Jvm", // measures garbage collection, to fail a job that is out of memory
             "dev.gyre.stream.testing.SimulatedCalls", // returns futures, which the calling worker completes
             "dev.gyre.stream.testing.SinkKit", // waits for writers that commit in the background

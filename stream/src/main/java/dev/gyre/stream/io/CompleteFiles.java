@@ -1,9 +1,14 @@
 package dev.gyre.stream.io;
 
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.files.BinaryDecoder;
+import dev.gyre.stream.files.FileDecoder;
+import dev.gyre.stream.files.FileNameFilter;
+import dev.gyre.stream.files.FolderStore;
+import dev.gyre.stream.files.StoreInput;
+import dev.gyre.stream.files.StoreSource;
+import dev.gyre.stream.files.TextDecoder;
 import dev.gyre.stream.snapshot.SnapshotLocation;
-import dev.gyre.stream.store.FileDecoder;
-import dev.gyre.stream.store.StoreInput;
 import java.nio.charset.Charset;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;

@@ -12,6 +12,8 @@ public interface Compression {
     /** Returns gzip compression, with the suffix {@code .gz}. */
     static Compression gzip() {
         return new Compression() {
+            private static final int BUFFER_BYTES = 64 << 10;
+
             @Override
             public String suffix() {
                 return ".gz";
@@ -19,7 +21,7 @@ public interface Compression {
 
             @Override
             public OutputStream compress(OutputStream file) throws IOException {
-                return new GZIPOutputStream(file, OpenPart.BUFFER_BYTES);
+                return new GZIPOutputStream(file, BUFFER_BYTES);
             }
         };
     }

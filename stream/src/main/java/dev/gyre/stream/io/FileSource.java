@@ -3,6 +3,15 @@ package dev.gyre.stream.io;
 import dev.gyre.core.Problem;
 import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.files.FileLocator;
+import dev.gyre.stream.files.FileNameFilter;
+import dev.gyre.stream.files.FileOptions;
+import dev.gyre.stream.files.FilePosition;
+import dev.gyre.stream.files.FileSourcePartition;
+import dev.gyre.stream.files.FileStat;
+import dev.gyre.stream.files.InputFolderScanner;
+import dev.gyre.stream.files.OriginParser;
+import dev.gyre.stream.files.SinkFileSystem;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -64,7 +73,7 @@ public final class FileSource<T> implements Source<T> {
                     path + " is a pipe or a device, which cannot be replayed after a failure; write its data to a file,"
                             + " and read that");
         }
-        return List.of(TextFiles.name(path));
+        return List.of(FileNameFilter.nameOf(path));
     }
 
     private static boolean isDevice(Path path) {
@@ -91,7 +100,7 @@ public final class FileSource<T> implements Source<T> {
     @Override
     public boolean selectsPartition(String partition) {
         return options.isSingleFile()
-                ? partition.equals(TextFiles.name(options.path()))
+                ? partition.equals(FileNameFilter.nameOf(options.path()))
                 : options.filter().selects(options.path().getFileSystem().getPath(partition));
     }
 
@@ -124,14 +133,10 @@ public final class FileSource<T> implements Source<T> {
     public Partition<T> open(String name, Optional<Object> position) {
         var file = options.file(name);
         if (options.isSingleFile() && position.isEmpty() && FileStat.at(file).isEmpty()) {
-            throw missing(file);
+            throw SinkFileSystem.missing(file);
         }
         var start = position.map(stored -> FilePosition.of(stored, file)).orElse(FilePosition.START);
         return new FileSourcePartition<>(new FileLocator(name, options, folder), start, options, format);
-    }
-
-    static StorageException missing(Path file) {
-        return SinkFileSystem.failure(file, "read", new NoSuchFileException(file.toString()));
     }
 
     /** Returns the files of this source as this machine sees them. */
@@ -153,7 +158,7 @@ public final class FileSource<T> implements Source<T> {
                 return names;
             }
             if (isFirstRun) {
-                throw missing(source.options.path());
+                throw SinkFileSystem.missing(source.options.path());
             }
             return List.of();
         }

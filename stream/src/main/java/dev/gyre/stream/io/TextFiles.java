@@ -3,6 +3,14 @@ package dev.gyre.stream.io;
 import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.files.AppendingWriter;
+import dev.gyre.stream.files.FileLineScanner;
+import dev.gyre.stream.files.FileNameFilter;
+import dev.gyre.stream.files.FileOptions;
+import dev.gyre.stream.files.OutputFolder;
+import dev.gyre.stream.files.PartFileNames;
+import dev.gyre.stream.files.SinkFileSystem;
+import dev.gyre.stream.files.TransactionalSink;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +77,7 @@ public final class TextFiles implements Source<String> {
      * The maximum length of a line in bytes, 16 MiB. A line is held in memory as a whole, and a longer one usually
      * means that the file is not text; it fails the job.
      */
-    public static final int MAX_LINE_BYTES = 16 << 20;
+    public static final int MAX_LINE_BYTES = FileLineScanner.MAX_LINE_BYTES;
 
     static final FileFormat<String> LINES = () -> (text, out) -> out.emit(text.content());
 
@@ -312,11 +320,6 @@ public final class TextFiles implements Source<String> {
     @Override
     public Partition<String> open(String name, Optional<Object> position) {
         return lines.open(name, position);
-    }
-
-    static String name(Path file) {
-        var name = file.getFileName();
-        return name == null ? file.toString() : name.toString();
     }
 
     /**

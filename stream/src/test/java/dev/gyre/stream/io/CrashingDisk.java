@@ -1,5 +1,6 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.stream.files.SinkFileSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -39,13 +40,13 @@ final class CrashingDisk extends SinkFileSystem {
     }
 
     @Override
-    FileChannel create(Path file) throws IOException {
+    public FileChannel create(Path file) throws IOException {
         act();
         return opened(file, super.create(file));
     }
 
     @Override
-    FileChannel append(Path file) throws IOException {
+    public FileChannel append(Path file) throws IOException {
         act();
         return opened(file, super.append(file));
     }
@@ -58,7 +59,7 @@ final class CrashingDisk extends SinkFileSystem {
     }
 
     @Override
-    void write(FileChannel channel, ByteBuffer bytes) throws IOException {
+    public void write(FileChannel channel, ByteBuffer bytes) throws IOException {
         if (left == 0) {
             super.write(channel, bytes.slice(bytes.position(), bytes.remaining() / 2));
         }
@@ -67,13 +68,13 @@ final class CrashingDisk extends SinkFileSystem {
     }
 
     @Override
-    void force(FileChannel channel) throws IOException {
+    public void force(FileChannel channel) throws IOException {
         act();
         durable.put(files.get(channel), channel.size());
     }
 
     @Override
-    void move(Path from, Path to) throws IOException {
+    public void move(Path from, Path to) throws IOException {
         act();
         super.move(from, to);
         renames.push(new Rename(from, to));
@@ -89,7 +90,7 @@ final class CrashingDisk extends SinkFileSystem {
     }
 
     @Override
-    void delete(Path file) throws IOException {
+    public void delete(Path file) throws IOException {
         act();
         super.delete(file);
         durable.remove(file);
@@ -97,7 +98,7 @@ final class CrashingDisk extends SinkFileSystem {
     }
 
     @Override
-    void forceFolder(Path folder) {
+    public void forceFolder(Path folder) {
         act();
         renames.removeIf(rename -> folder.equals(rename.to().getParent()));
         created.removeIf(file -> folder.equals(file.getParent()));

@@ -2,6 +2,7 @@ package dev.gyre.stream.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.files.SinkFileSystem;
 import dev.gyre.stream.testing.SinkKit;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;

@@ -9,6 +9,7 @@ import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.files.SinkFileSystem;
 import dev.gyre.stream.testing.SinkKit;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -307,7 +308,7 @@ class FileSinkTest {
     void failedWriteFailsTheNextSnapshotToo() {
         var full = new SinkFileSystem() {
             @Override
-            FileChannel create(Path file) throws IOException {
+            public FileChannel create(Path file) throws IOException {
                 throw new IOException("No space left on device");
             }
         };

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.files.FilePosition;
 import dev.gyre.stream.testing.SourceKit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

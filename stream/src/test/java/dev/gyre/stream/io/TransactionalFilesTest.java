@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.files.AppendingWriter;
+import dev.gyre.stream.files.SinkFileSystem;
 import dev.gyre.stream.testing.SinkKit;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -210,7 +212,7 @@ class TransactionalFilesTest {
     void folderWithoutPermissionIsNamed() {
         var denying = new SinkFileSystem() {
             @Override
-            FileChannel create(Path file) throws IOException {
+            public FileChannel create(Path file) throws IOException {
                 throw new AccessDeniedException(file.toString());
             }
         };
@@ -227,7 +229,7 @@ class TransactionalFilesTest {
             private int left = 200_000;
 
             @Override
-            void write(FileChannel channel, ByteBuffer bytes) throws IOException {
+            public void write(FileChannel channel, ByteBuffer bytes) throws IOException {
                 left -= bytes.remaining();
                 if (left < 0) {
                     throw new IOException("No space left on device");
@@ -267,7 +269,7 @@ class TransactionalFilesTest {
             private boolean hasFailed;
 
             @Override
-            void write(FileChannel channel, ByteBuffer bytes) throws IOException {
+            public void write(FileChannel channel, ByteBuffer bytes) throws IOException {
                 if (!hasFailed) {
                     hasFailed = true;
                     throw new IOException("No space left on device");

@@ -1,5 +1,6 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.stream.files.SinkFileSystem;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
@@ -13,8 +14,8 @@ public final class UnsyncedFiles extends SinkFileSystem {
     }
 
     @Override
-    void force(FileChannel channel) {}
+    public void force(FileChannel channel) {}
 
     @Override
-    void forceFolder(Path folder) {}
+    public void forceFolder(Path folder) {}
 }

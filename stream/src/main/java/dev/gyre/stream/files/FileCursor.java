@@ -1,0 +1,41 @@
+package dev.gyre.stream.files;
+
+/**
+ * A place in the content of a text file, with a fingerprint by which that content is recognized.
+ *
+ * @param offset the offset just after the last byte consumed
+ * @param begin the start of the last record if it was emitted without a terminator; otherwise {@code offset}
+ * @param print the fingerprint: checksums of the first bytes and of those before {@code offset}
+ * @param breaks the terminator style; see {@link FileLineScanner}
+ * @param lines the number of lines before {@code begin}, or {@link #UNCOUNTED}
+ */
+record FileCursor(long offset, long begin, long print, long breaks, long lines) {
+    /** The beginning of a file. */
+    static final FileCursor START = new FileCursor(0, 0, 0, FileLineScanner.UNKNOWN, 0);
+
+    /** The fingerprint of a position in stored format 1, which consists of the offset alone. */
+    static final long NO_PRINT = Long.MIN_VALUE;
+
+    /** The number of lines in a position of stored formats 1 to 9. */
+    static final long UNCOUNTED = -1;
+
+    FileCursor {
+        if (offset < 0 || begin < 0 || begin > offset) {
+            throw new IllegalArgumentException("invalid file position: offset " + offset + ", line start " + begin);
+        }
+    }
+
+    boolean hasPrint() {
+        return print != NO_PRINT;
+    }
+
+    /** Returns whether no line has been read, so that the fingerprint identifies nothing. */
+    boolean isAtStart() {
+        return lines == 0 && begin == offset;
+    }
+
+    /** Returns whether at most one line has been read. It may be a header, with which other files begin as well. */
+    boolean isAmbiguous() {
+        return lines == 0 || lines == 1;
+    }
+}

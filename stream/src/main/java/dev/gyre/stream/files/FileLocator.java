@@ -1,0 +1,393 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.core.Problem;
+import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.OperatorProblem;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Finds the file that a partition's position points into, and the files that follow it. Where neither a complete nor a
+ * single reading can be guaranteed, it fails or keeps a warning. All methods that look at files may throw
+ * {@link FoundFile.Moving}.
+ */
+public final class FileLocator {
+    private final String name;
+    private final Path path;
+    private final FileOptions options;
+    private final Optional<InputFolderScanner> folder;
+    private final TreeMap<OperatorProblem, String> warnings = new TreeMap<>();
+    private long truncations;
+    /** The rotated file that the reader has left last, with the size that it had then. */
+    private Optional<FoundFile> left = Optional.empty();
+
+    /** The file whose predecessor is missing. */
+    private Optional<FoundFile> afterGap = Optional.empty();
+
+    /** Where reading resumes. */
+    sealed interface Location {}
+
+    /** The position's file, opened at the position. It is current if it has the partition's name. */
+    record Opened(FoundFile file, FileLineScanner lines, boolean isCurrent) implements Location {}
+
+    /** The position's file has nothing more, or is lost. Reading continues from {@code position} with {@code later}. */
+    record Passed(FilePosition position, List<FoundFile> later) implements Location {}
+
+    /** No file has the partition's name. */
+    record Missing() implements Location {}
+
+    /** The file is read under another name. */
+    record Alias() implements Location {}
+
+    /**
+     * The surroundings of an open file that has lost the partition's name.
+     *
+     * @param file that file or its copy, or empty if neither is found
+     * @param later the files with content that follow it
+     * @param continuation the file with the partition's name, if it has the same content and so takes that one's place
+     */
+    record Successors(Optional<FoundFile> file, List<FoundFile> later, Optional<FoundFile> continuation) {}
+
+    public FileLocator(String name, FileOptions options, Optional<InputFolderScanner> folder) {
+        this.name = name;
+        this.path = options.file(name);
+        this.options = options;
+        this.folder = folder;
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    List<Problem> warnings() {
+        left.ifPresent(this::checkForLateWrites);
+        // A rotation that renumbers its files leaves a gap for a moment.
+        if (afterGap.isPresent()
+                && FileStat.at(afterGap.get().path())
+                        .filter(afterGap.get().stat()::mayBe)
+                        .isEmpty()) {
+            afterGap = Optional.empty();
+            warnings.remove(OperatorProblem.ROTATED_FILES_GAP);
+        }
+        return warnings.entrySet().stream()
+                .map(warning -> warning.getKey().problem(warning.getValue()))
+                .toList();
+    }
+
+    /** Notes that the reader leaves an uncompressed rotated file after {@code length} bytes. */
+    void leave(FoundFile file, long length) {
+        left.ifPresent(this::checkForLateWrites);
+        var stat = file.stat();
+        left = Optional.of(
+                new FoundFile(file.path(), new FileStat(stat.id(), length, stat.modified(), stat.created())));
+    }
+
+    private void checkForLateWrites(FoundFile file) {
+        var now = FileStat.at(file.path()).filter(file.stat()::mayBe);
+        if (now.isEmpty()) {
+            left = Optional.empty();
+        } else if (now.get().size() > file.stat().size()) {
+            warnings.put(
+                    OperatorProblem.ROTATED_FILE_WRITTEN_LATE,
+                    file.path() + " has been written after the source had moved on to the next file, so its lines from"
+                            + " offset " + file.stat().size() + " are not read. Make all writers reopen the log after"
+                            + " a rotation, or increase rotationWait(…)");
+        }
+    }
+
+    /** Returns whether the folder itself is missing, as it is while a file system is not mounted. */
+    boolean isFolderMissing() {
+        var root = folder.isPresent()
+                ? options.path()
+                : RotatedFiles.folderOf(SinkFileSystem.on(path, "read", () -> RotatedFiles.target(path)));
+        return !Files.isDirectory(root);
+    }
+
+    /**
+     * Finds the file of a position.
+     *
+     * @param head the first bytes of that file if they are known, or else none
+     */
+    Location locate(FilePosition position, byte[] head) {
+        var current = FoundFile.at(path);
+        if (current.isPresent() && isAlias(position)) {
+            return new Alias();
+        }
+        var direct =
+                current.filter(file -> isEvident(position, file.stat())).flatMap(file -> open(file, position, true));
+        if (direct.isPresent()) {
+            return direct.get();
+        }
+        if (current.isEmpty() && options.following().isPresent() && isFolderMissing()) {
+            return new Missing();
+        }
+        if (!position.cursor().hasPrint()) {
+            return current.<Location>map(file -> {
+                        throw replaced(position, file);
+                    })
+                    .orElseGet(Missing::new);
+        }
+        if (folder.isPresent()) {
+            refuseIfRenamed(position, folder.get());
+            // Deleting files is routine in a folder, so a search for each would be too costly.
+            if (current.isEmpty() && !position.isRotated() && !hasCompressedTwin(position)) {
+                return new Missing();
+            }
+        }
+        return search(position, head);
+    }
+
+    private boolean isAlias(FilePosition position) {
+        var other = folder.flatMap(files -> files.listedInsteadOf(name));
+        if (other.isPresent() && position.offset() > 0) {
+            warnings.put(
+                    OperatorProblem.INPUT_FILE_DUPLICATED,
+                    path + " is not read further, because " + other.get()
+                            + " has the same content and is read instead; the first " + position.offset()
+                            + " bytes may have counted twice. Exclude one of the names");
+        }
+        return other.isPresent();
+    }
+
+    /** Returns whether matching content is proof enough that the current file is the position's. */
+    private boolean isEvident(FilePosition position, FileStat current) {
+        if (position.cursor().isAtStart()) {
+            boolean isSame = position.file().mayBe(current);
+            return position.hasTime()
+                    ? isSame
+                            && (folder.isPresent()
+                                    || current.modified() == position.file().modified())
+                    : isSame || position.file().id() == 0;
+        }
+        boolean hasNothingNew = folder.isPresent() && !position.isRotated() && current.size() == position.offset();
+        return position.identifies(current)
+                || hasNothingNew
+                || !position.cursor().hasPrint();
+    }
+
+    private Optional<Opened> open(FoundFile file, FilePosition position, boolean isCurrent) {
+        // The first reading of a bounded source takes zeros for a sign that the file is not text.
+        boolean skipsHole = options.following().isPresent() || !position.equals(FilePosition.START);
+        return file.openAt(position.cursor(), options.charset(), skipsHole)
+                .map(lines -> new Opened(file, lines, isCurrent));
+    }
+
+    private void refuseIfRenamed(FilePosition position, InputFolderScanner files) {
+        if (position.cursor().isAtStart()) {
+            return;
+        }
+        var renamed = files.renamed(name, position.file().id())
+                .filter(file -> position.identifies(file.stat()))
+                .flatMap(file -> open(file, position, false));
+        if (renamed.isPresent()) {
+            renamed.get().lines().close();
+            throw readTwice(position, renamed.get().file());
+        }
+    }
+
+    /** Returns whether the file may have been compressed. A job of formats 1 to 9 has read the result already. */
+    private boolean hasCompressedTwin(FilePosition position) {
+        return position.hasTime() && Files.exists(path.resolveSibling(FileNameFilter.nameOf(path) + ".gz"));
+    }
+
+    private boolean isInput(FoundFile file) {
+        return folder.isPresent() && folder.get().isInput(file.path());
+    }
+
+    private Location search(FilePosition position, byte[] head) {
+        var files = RotatedFiles.list(path, options.rotatedTo(), position);
+        if (position.cursor().isAtStart()) {
+            return searchUnread(position, files);
+        }
+        var opened = openAny(position, files);
+        if (opened.isPresent() && opened.get().isCurrent()) {
+            return opened.get();
+        }
+        var copy = opened.map(Opened::file).or(() -> shorterCopy(position, head, files));
+        if (copy.isEmpty()) {
+            return lost(position, files);
+        }
+        Location location = opened.isPresent()
+                ? opened.get()
+                : new Passed(position.rotated().withEnd(position.offset()), after(copy.get(), files));
+        if (files.isTruncated()) {
+            warnTruncated();
+        }
+        return location;
+    }
+
+    /** Finds the file of a position without a fingerprint: by its inode, or else by its time. */
+    private Location searchUnread(FilePosition position, RotatedFiles files) {
+        var renamed = files.withInode().filter(file -> !isInput(file)).flatMap(file -> open(file, position, false));
+        if (renamed.isPresent()) {
+            return renamed.get();
+        }
+        var later = writtenSince(files);
+        if (!later.isEmpty() && !files.isCurrent(later.getFirst())) {
+            return new Passed(position, later);
+        }
+        return files.current()
+                .<Location>flatMap(file -> open(file, position.withCursor(FileCursor.START), true))
+                .orElseGet(Missing::new);
+    }
+
+    private Optional<Opened> openAny(FilePosition position, RotatedFiles files) {
+        for (var file : files.candidates()) {
+            boolean isCurrent = files.isCurrent(file);
+            boolean isOtherInput = !isCurrent && isInput(file);
+            // Another input file that merely has the same header, or the same inode by chance, is not a copy.
+            boolean isCopy =
+                    !position.cursor().isAmbiguous() && position.hasTime() && RotatedNames.isCompressed(file.name());
+            var opened = isOtherInput && !isCopy ? Optional.<Opened>empty() : open(file, position, isCurrent);
+            if (opened.isPresent() && isOtherInput) {
+                opened.get().lines().close();
+                throw readTwice(position, file);
+            }
+            if (opened.isPresent()) {
+                return opened;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Finds a copy that was taken before the last lines that have been read were written. */
+    private Optional<FoundFile> shorterCopy(FilePosition position, byte[] head, RotatedFiles files) {
+        return files.closestInTime().stream()
+                .filter(file -> files.isRecentEnough(file) && !isInput(file))
+                .filter(file -> {
+                    try (var lines = file.open(options.charset(), false)) {
+                        return lines.isShorterCopy(position.cursor(), head);
+                    }
+                })
+                .findFirst();
+    }
+
+    private Location lost(FilePosition position, RotatedFiles files) {
+        var later = writtenSince(files);
+        boolean hasRotatedSince = !later.isEmpty() && !files.isCurrent(later.getFirst());
+        if (files.current().isEmpty() && !hasRotatedSince) {
+            return new Missing();
+        }
+        if (position.isDrained()) {
+            if (hasRotatedSince) {
+                warnLost("a rotated file that had been read has been deleted, so files between it and "
+                        + later.getFirst().path() + " may be lost");
+            }
+            return new Passed(position, later);
+        }
+        boolean isLog = files.hasRotatedFiles()
+                || (options.isSingleFile() && options.following().isPresent());
+        if (isLog && files.isTruncated()) {
+            warnTruncated();
+        } else if (options.skipsLostLines()) {
+            warnLost("the file that was read up to offset " + position.offset()
+                    + " cannot be found, so any further lines in it are lost");
+        } else {
+            throw replaced(position, files.current().orElseGet(later::getFirst));
+        }
+        return new Passed(position.afterLostFile(), later);
+    }
+
+    /**
+     * Finds what follows an open file that has lost the partition's name.
+     *
+     * @param head the first bytes of that file
+     */
+    Successors successors(FilePosition position, byte[] head) {
+        var files = RotatedFiles.list(path, options.rotatedTo(), position);
+        var file = files.withInode();
+        if (file.isEmpty() && !position.cursor().isAtStart()) {
+            var opened = openAny(position, files);
+            opened.ifPresent(copy -> copy.lines().close());
+            if (opened.isPresent() && opened.get().isCurrent()) {
+                return new Successors(Optional.empty(), List.of(), files.current());
+            }
+            file = opened.map(Opened::file).or(() -> shorterCopy(position, head, files));
+        }
+        var later = file.isPresent() ? after(file.get(), files) : writtenSince(files);
+        if (file.isEmpty() && !later.isEmpty() && !position.cursor().isAtStart()) {
+            warnLost("the rotated file is read to its end, but has been deleted, moved elsewhere or compressed with"
+                    + " another program than gzip, so a recovery or a second rotation can lose lines");
+        }
+        var original = files.current().filter(current -> later.equals(List.of(current)));
+        if (file.isPresent() && original.isPresent() && isCopyOf(original.get(), file.get(), position)) {
+            return new Successors(file, List.of(), original);
+        }
+        return new Successors(file, later, Optional.empty());
+    }
+
+    /** Returns whether {@code file} is a copy of the log, which {@code copytruncate} has yet to truncate. */
+    private boolean isCopyOf(FoundFile current, FoundFile file, FilePosition position) {
+        if (position.cursor().isAmbiguous()
+                || RotatedNames.isCompressed(file.name())
+                || !current.stat().isOlderThan(file.stat())) {
+            return false;
+        }
+        var opened = open(current, position, true);
+        opened.ifPresent(same -> same.lines().close());
+        return opened.isPresent();
+    }
+
+    private List<FoundFile> after(FoundFile file, RotatedFiles files) {
+        files.stray(file)
+                .ifPresent(stray -> warnings.put(
+                        OperatorProblem.ROTATED_FILE_SKIPPED,
+                        stray.path() + " is not read, although it looks like a rotated file of " + path
+                                + ", because it is named differently from " + file.path()
+                                + "; if it is one, read it with another job"));
+        var later = files.after(file);
+        files.afterGap(file).ifPresent(next -> {
+            afterGap = Optional.of(next);
+            warnings.put(
+                    OperatorProblem.ROTATED_FILES_GAP,
+                    "the numbers of the rotated files of " + path + " show that one is missing before " + next.path()
+                            + ", so its lines are lost. Keep rotated files for longer");
+        });
+        return later;
+    }
+
+    private List<FoundFile> writtenSince(RotatedFiles files) {
+        return files.writtenSince(file -> !isInput(file));
+    }
+
+    private void warnTruncated() {
+        truncations++;
+        warnings.put(
+                OperatorProblem.INPUT_FILE_TRUNCATED,
+                path + " has been truncated (count: " + truncations + "), as copytruncate does; reading continues, but"
+                        + " lines written between the copy and the truncation may be lost. Rotate by renaming instead");
+    }
+
+    private void warnLost(String what) {
+        warnings.put(
+                OperatorProblem.ROTATED_FILE_LOST,
+                path + " has been rotated or replaced: " + what
+                        + ". Keep rotated files for longer, or name their folder with rotatedTo(…)");
+    }
+
+    private StorageException readTwice(FilePosition position, FoundFile other) {
+        return corrupt(
+                position,
+                " and has been renamed to " + other.path() + ", which would be read a second time; rename it back, move"
+                        + " it out of the folder, or keep such names out with matching(…) or excluding(…)");
+    }
+
+    private StorageException replaced(FilePosition position, FoundFile now) {
+        boolean isShorter = !RotatedNames.isCompressed(now.name()) && now.stat().size() < position.offset();
+        return corrupt(
+                position,
+                ", but now " + (isShorter ? "has only " + now.stat().size() + " bytes" : "has different content")
+                        + "; an input file may grow, but must not be truncated, edited or replaced. Restore the"
+                        + " original, or give the new file another name. If it is a rotated log, the old file must be"
+                        + " uncompressed or in gzip format: name its folder with rotatedTo(…), or continue without it"
+                        + " with skippingLostLines()");
+    }
+
+    private StorageException corrupt(FilePosition position, String what) {
+        return new StorageException(
+                StorageException.Kind.CORRUPT, path + " was read up to offset " + position.offset() + what);
+    }
+}

@@ -1,0 +1,162 @@
+package dev.gyre.stream.files;
+
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The position of a partition, with enough information to find its file after that has been renamed or compressed.
+ *
+ * @param cursor how far the file has been read
+ * @param file the identity of the file, and its modification time when it was last seen under the partition's name or
+ *     was first opened. Older files of a log have earlier times, and newer ones have later times. The size is not stored
+ * @param seen the length of the content when the reader last reached its end, to detect that it is still growing
+ * @param phase what is known about the file's life
+ */
+public record FilePosition(FileCursor cursor, FileStat file, long seen, Phase phase) {
+    /** The position of a partition that has never been read. */
+    public static final FilePosition START = before(FileStat.UNKNOWN);
+
+    /** The value of {@code seen} while the reader has not reached the end of a rotated file. */
+    static final long UNSEEN = -1;
+
+    private static final int FORMAT_2_FIELDS = 6;
+    private static final int FIELDS = 10;
+
+    /** The life of a file as the reader has observed it. */
+    enum Phase {
+        /** The file may have arrived complete. */
+        ARRIVED(0),
+        /** The file has grown after the reader had reached its end. */
+        GROWING(1),
+        /** The file has lost the partition's name. */
+        ROTATED(2),
+        /** In addition, a later file has been seen with content. */
+        SUPERSEDED(3);
+
+        private final long stored;
+
+        Phase(long stored) {
+            this.stored = stored;
+        }
+
+        private static Phase of(long stored) {
+            for (var phase : values()) {
+                if (phase.stored == stored) {
+                    return phase;
+                }
+            }
+            throw new IllegalArgumentException("invalid file position: phase " + stored);
+        }
+    }
+
+    /** Returns the position at the beginning of a file. */
+    static FilePosition before(FileStat file) {
+        return new FilePosition(FileCursor.START, file, 0, Phase.ARRIVED);
+    }
+
+    /** Parses a position from a snapshot. */
+    public static FilePosition of(Object position, Path file) {
+        if (position instanceof Long offset && offset >= 0) {
+            var cursor = new FileCursor(
+                    offset, offset, FileCursor.NO_PRINT, FileLineScanner.LINE_FEEDS, FileCursor.UNCOUNTED);
+            return offset == 0 ? START : new FilePosition(cursor, FileStat.UNKNOWN, 0, Phase.GROWING);
+        }
+        if (position instanceof List<?> list && list.stream().allMatch(Long.class::isInstance)) {
+            long[] at = list.stream().mapToLong(Long.class::cast).toArray();
+            if (at.length == FORMAT_2_FIELDS) {
+                var cursor = new FileCursor(at[0], at[1], at[2], at[4], at[1] == 0 ? 0 : FileCursor.UNCOUNTED);
+                var phase = at[0] == 0 ? Phase.ARRIVED : Phase.GROWING;
+                return new FilePosition(cursor, new FileStat(at[3], 0, 0, 0), at[5], phase);
+            }
+            if (at.length == FIELDS) {
+                var cursor = new FileCursor(at[0], at[1], at[2], at[4], at[6]);
+                return new FilePosition(cursor, new FileStat(at[3], 0, at[7], at[8]), at[5], Phase.of(at[9]));
+            }
+        }
+        throw new IllegalArgumentException("the stored position " + position + " is not an offset in " + file
+                + ": it was written by another kind of source; rename this"
+                + " source, or start the job without its old state");
+    }
+
+    /** Returns the form in which snapshots store this position. */
+    public Object stored() {
+        return List.of(
+                cursor.offset(),
+                cursor.begin(),
+                cursor.print(),
+                file.id(),
+                cursor.breaks(),
+                seen,
+                cursor.lines(),
+                file.modified(),
+                file.created(),
+                phase.stored);
+    }
+
+    public long offset() {
+        return cursor.offset();
+    }
+
+    /** Returns whether the time of the file is known. It is not in a position of stored formats 1 to 9. */
+    boolean hasTime() {
+        return file.modified() != 0;
+    }
+
+    boolean isRotated() {
+        return phase == Phase.ROTATED || phase == Phase.SUPERSEDED;
+    }
+
+    /** Returns whether the file has been read to its end after it was rotated. */
+    boolean isDrained() {
+        return isRotated() && seen >= offset();
+    }
+
+    /**
+     * Returns whether a file whose content matches the cursor is this position's file. File systems give the inode of a
+     * deleted file to the next new one, so the inode and a common header are not enough.
+     */
+    boolean identifies(FileStat other) {
+        boolean areTimesEqual = file.modified() == other.modified() || (file.created() != 0 && other.created() != 0);
+        return file.mayBe(other) && (areTimesEqual || !cursor.isAmbiguous());
+    }
+
+    FilePosition withCursor(FileCursor value) {
+        return new FilePosition(value, file, seen, phase);
+    }
+
+    public FilePosition withFile(FileStat value) {
+        return new FilePosition(cursor, value, seen, phase);
+    }
+
+    /** Returns this position after the reader has reached the end of the content at {@code end}. */
+    FilePosition withEnd(long end) {
+        boolean hasGrown = phase == Phase.ARRIVED && seen > 0 && end > seen;
+        return new FilePosition(cursor, file, end, hasGrown ? Phase.GROWING : phase);
+    }
+
+    /** Returns this position in a file that has the partition's name. */
+    FilePosition current() {
+        return isRotated() ? new FilePosition(cursor, file, 0, Phase.GROWING) : this;
+    }
+
+    /** Returns this position in a file that has lost the partition's name. */
+    FilePosition rotated() {
+        return isRotated() ? this : new FilePosition(cursor, file, UNSEEN, Phase.ROTATED);
+    }
+
+    /** Returns this position in a rotated file whose successor has content. */
+    FilePosition superseded() {
+        return new FilePosition(cursor, file, seen, Phase.SUPERSEDED);
+    }
+
+    /** Returns this position in a rotated file that has the same content, such as a compressed copy. */
+    FilePosition rotatedTo(FileStat copy) {
+        long modified = hasTime() ? file.modified() : copy.modified();
+        return rotated().withFile(new FileStat(copy.id(), 0, modified, copy.created()));
+    }
+
+    /** Returns the position before whatever has been written to the log since this position's file. */
+    FilePosition afterLostFile() {
+        return before(new FileStat(0, 0, file.modified(), 0));
+    }
+}

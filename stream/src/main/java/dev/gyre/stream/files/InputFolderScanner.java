@@ -1,0 +1,314 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.core.Problem;
+import dev.gyre.core.StorageException;
+import dev.gyre.stream.api.OperatorProblem;
+import java.io.IOException;
+import java.nio.file.FileSystemLoopException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lists the input files of a folder, each under one name, and finds files that have been renamed. Which of several names
+ * is listed depends only on the folder, so that all nodes of a cluster agree. This class is thread-safe.
+ */
+public final class InputFolderScanner {
+    /**
+     * The number of listings from which a renamed file is withheld. This gives the reader of its old name time to
+     * detect the rename and fail, before the file is read a second time under its new name.
+     */
+    private static final int ROUNDS_TO_NOTICE = 2;
+
+    /** The most entries that one listing names in the log. Later listings name the others. */
+    private static final int MAX_WARNINGS = 100;
+
+    /** How much of {@code a} and {@code a.gz} is compared. Different files can share a long header. */
+    private static final int COMPARED_BYTES = 256 << 10;
+
+    private static final String GZIP = ".gz";
+
+    private static final Logger log = LoggerFactory.getLogger(InputFolderScanner.class);
+
+    private final Path path;
+    private final FileNameFilter filter;
+    private final TreeSet<Path> warnedAbout = new TreeSet<>();
+    private @Nullable Listing latest;
+    /** The files that {@link #newNames} has returned last. */
+    private TreeMap<String, FileStat> announced = new TreeMap<>();
+    /** For the name of each renamed file, the number of listings from which it is still withheld. */
+    private TreeMap<String, Integer> withheld = new TreeMap<>();
+
+    public InputFolderScanner(Path path, FileNameFilter filter) {
+        this.path = path;
+        this.filter = filter;
+    }
+
+    /** Returns the names of all input files. */
+    public synchronized List<String> names() {
+        return List.copyOf(list().files.keySet());
+    }
+
+    /** Returns the names of the input files for periodic discovery, withholding those that were just renamed. */
+    public synchronized List<String> newNames() {
+        var now = list();
+        var rounds = new TreeMap<String, Integer>();
+        withheld.forEach((name, left) -> rounds.put(name, left - 1));
+        announced.forEach((name, before) -> {
+            var here = now.files.get(name);
+            if (here == null || here.id() != before.id()) {
+                rounds.put(now.byId.getOrDefault(before.id(), name + GZIP), ROUNDS_TO_NOTICE);
+            }
+        });
+        rounds.entrySet().removeIf(entry -> entry.getValue() == 0 || announced.containsKey(entry.getKey()));
+        withheld = rounds;
+        announced = new TreeMap<>(now.files);
+        rounds.keySet().forEach(announced::remove);
+        return List.copyOf(announced.keySet());
+    }
+
+    /** Returns the name under which the content of {@code name} is read, if the latest listing has chosen another. */
+    synchronized Optional<String> listedInsteadOf(String name) {
+        return Optional.ofNullable((latest == null ? list() : latest).aliases.get(name));
+    }
+
+    /** Returns the input file that has the id which the file {@code name} had. */
+    synchronized Optional<FoundFile> renamed(String name, long id) {
+        var listing = latest;
+        if (listing == null || name.equals(listing.byId.get(id)) || listing.isOutdatedFor(name)) {
+            listing = list();
+        }
+        return Optional.ofNullable(listing.byId.get(id))
+                .filter(other -> !other.equals(name))
+                .flatMap(other -> FoundFile.at(path.resolve(other)));
+    }
+
+    /** Returns whether a file is one of those that this folder's source reads. */
+    boolean isInput(Path file) {
+        var root = path.toAbsolutePath().normalize();
+        var absolute = file.toAbsolutePath().normalize();
+        return absolute.startsWith(root) && filter.lists(root.relativize(absolute));
+    }
+
+    private Listing list() {
+        var listing = new Listing();
+        SinkFileSystem.change(path, "read", () -> {
+            if (!Files.isDirectory(path)) {
+                throw Files.exists(path)
+                        ? new NotDirectoryException(path.toString())
+                        : new NoSuchFileException(path.toString());
+            }
+            int depth = filter.isRecursive() ? Integer.MAX_VALUE : 1;
+            Files.walkFileTree(path, EnumSet.of(FileVisitOption.FOLLOW_LINKS), depth, listing);
+            listing.findLinks();
+            listing.findCompressedCopies();
+            listing.dropAliases();
+        });
+        warnAbout(listing.skipped);
+        latest = listing;
+        return listing;
+    }
+
+    /** The result of one walk through the folder. */
+    private final class Listing extends SimpleFileVisitor<Path> {
+        final TreeMap<String, FileStat> files = new TreeMap<>();
+        final TreeMap<Long, String> byId = new TreeMap<>();
+        /** For each name that is not listed because another has the same content, that other name. */
+        final TreeMap<String, String> aliases = new TreeMap<>();
+
+        /** The entries that may be meant as input but are not listed, with the reasons. */
+        final TreeMap<Path, String> skipped = new TreeMap<>();
+
+        private final Map<Twins, Boolean> compared = new LinkedHashMap<>();
+        private final TreeMap<Path, FileStat> folders = new TreeMap<>();
+        /** The file keys, because ids are only their hashes. */
+        private final TreeMap<String, Object> keys = new TreeMap<>();
+
+        @Override
+        public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
+            if (!folder.equals(path) && !filter.enters(path.relativize(folder))) {
+                return FileVisitResult.SKIP_SUBTREE;
+            }
+            folders.put(folder, FileStat.of(attributes));
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+            var relative = path.relativize(file);
+            if (!filter.lists(relative)) {
+                if (attributes.isRegularFile() && attributes.size() > 0 && filter.selects(relative)) {
+                    FileNameFilter.reasonToSkip(FileNameFilter.nameOf(file))
+                            .ifPresent(why -> skipped.put(
+                                    file,
+                                    why + ", which is read only if the job already has a position in it."
+                                            + " Select it with matching(…), or leave it out with excluding(…)"));
+                }
+            } else if (attributes.isRegularFile()) {
+                var name = partitionName(file, relative);
+                files.put(name, FileStat.of(attributes));
+                keys.put(name, attributes.fileKey());
+            } else if (attributes.isDirectory()) {
+                skipped.put(file, "it is a folder; read it with recursive(), or leave it out with excluding(…)");
+            } else {
+                skipped.put(
+                        file,
+                        attributes.isSymbolicLink() ? "it is a broken symbolic link" : "it is a pipe or a device");
+            }
+            return FileVisitResult.CONTINUE;
+        }
+
+        @Override
+        public FileVisitResult visitFileFailed(Path file, IOException e) {
+            boolean isRoot = file.equals(path);
+            boolean isDeleted = e instanceof NoSuchFileException;
+            // A link to an enclosing folder leads only to files that are listed anyway.
+            boolean isLoop = e instanceof FileSystemLoopException;
+            if (isRoot || (!isDeleted && !isLoop && filter.enters(path.relativize(file)))) {
+                throw SinkFileSystem.failure(file, "read", e);
+            }
+            return FileVisitResult.CONTINUE;
+        }
+
+        /** Chooses one name of each file: the first in order, among those without a symbolic link if there are any. */
+        void findLinks() {
+            files.forEach((name, stat) -> {
+                var first = stat.id() == 0 ? null : byId.putIfAbsent(stat.id(), name);
+                if (first != null && Objects.equals(keys.get(first), keys.get(name))) {
+                    boolean isPreferred = isLinked(first) && !isLinked(name);
+                    byId.put(stat.id(), isPreferred ? name : first);
+                    aliases.put(isPreferred ? first : name, isPreferred ? name : first);
+                }
+            });
+            keys.clear();
+        }
+
+        /** Takes {@code a.gz} for an alias if it begins like {@code a}, as it does while it is being written. */
+        void findCompressedCopies() {
+            files.forEach((name, stat) -> {
+                var packed = files.get(name + GZIP);
+                if (packed != null) {
+                    var twins = new Twins(
+                            new FoundFile(path.resolve(name), stat), new FoundFile(path.resolve(name + GZIP), packed));
+                    if (compare(twins)) {
+                        aliases.put(name + GZIP, name);
+                    }
+                }
+            });
+        }
+
+        private boolean compare(Twins twins) {
+            var known = latest == null ? null : latest.compared.get(twins);
+            try {
+                boolean areAlike = known == null ? twins.beginAlike() : known;
+                compared.put(twins, areAlike);
+                return areAlike;
+            } catch (FoundFile.Moving e) {
+                return true; // the next listing decides
+            }
+        }
+
+        void dropAliases() {
+            aliases.forEach((name, other) -> {
+                files.remove(name);
+                skipped.put(
+                        path.resolve(name), "it has the same content as " + other + "; leave it out with excluding(…)");
+            });
+        }
+
+        /** Returns whether the folder of the file {@code name} has changed since this listing. */
+        boolean isOutdatedFor(String name) {
+            var folder = name.contains("/") ? path.resolve(name.substring(0, name.lastIndexOf('/'))) : path;
+            return !FileStat.at(folder).equals(Optional.ofNullable(folders.get(folder)));
+        }
+    }
+
+    private boolean isLinked(String name) {
+        var file = path;
+        for (var part : path.getFileSystem().getPath(name)) {
+            file = file.resolve(part);
+            if (Files.isSymbolicLink(file)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** A file and the one that has its name with {@code .gz}. */
+    private record Twins(FoundFile plain, FoundFile packed) {
+        boolean beginAlike() {
+            var unpacked = packed.head(COMPARED_BYTES);
+            int difference = Arrays.mismatch(unpacked, plain.head(COMPARED_BYTES));
+            return difference < 0 || difference == unpacked.length;
+        }
+    }
+
+    /** Logs each entry once for as long as it is skipped, because the user may expect it to be read. */
+    private void warnAbout(Map<Path, String> skipped) {
+        warnedAbout.retainAll(skipped.keySet());
+        var unnamed = skipped.keySet().stream()
+                .filter(entry -> !warnedAbout.contains(entry))
+                .toList();
+        for (var entry : unnamed.subList(0, Math.min(unnamed.size(), MAX_WARNINGS))) {
+            log.warn("{} is not read: {}", entry, skipped.get(entry));
+            warnedAbout.add(entry);
+        }
+        if (unnamed.size() > MAX_WARNINGS) {
+            log.warn("{} more entries of {} are not read", unnamed.size() - MAX_WARNINGS, path);
+        }
+    }
+
+    /** Returns a summary of the entries that the latest listing has skipped, if there are any. */
+    public synchronized Optional<Problem> warning() {
+        if (latest == null || latest.skipped.isEmpty()) {
+            return Optional.empty();
+        }
+        var first = latest.skipped.firstEntry();
+        int others = latest.skipped.size() - 1;
+        return Optional.of(OperatorProblem.INPUT_FILES_SKIPPED.problem("skips " + first.getKey() + ": " + first.getValue()
+                + (others == 0 ? "" : " (and " + others + " more, which the log names)")));
+    }
+
+    /** Returns the path of a file within the folder, with slashes on every system. */
+    private String partitionName(Path file, Path relative) {
+        var parts = new ArrayList<String>();
+        relative.forEach(part -> parts.add(part.toString()));
+        var name = String.join("/", parts);
+        if (!isFoundBy(name, file)) {
+            throw new StorageException(
+                    StorageException.Kind.CORRUPT,
+                    file + " has a name that is not valid in the charset of the locale, "
+                            + System.getProperty("native.encoding")
+                            + ": rename the file, or start Java in a matching locale, such as LC_ALL=C.UTF-8");
+        }
+        return name;
+    }
+
+    /** Returns false if the file's name cannot be decoded in the JVM's locale, so that it cannot be opened by name. */
+    private boolean isFoundBy(String name, Path file) {
+        try {
+            return path.resolve(name).equals(file);
+        } catch (InvalidPathException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.stream.io.Compression;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The content of a file to which a {@link RollingWriter} appends, through a buffer and the compression. */
+final class OpenPart {
+    /** The size of a write: large enough to amortize the system call. */
+    static final int BUFFER_BYTES = 64 << 10;
+
+    private final PartStore.Part file;
+    private final Optional<Compression> compression;
+
+    /** The stream of the bytes since the last flush, or null if there are none. */
+    private @Nullable OutputStream unflushed;
+
+    private boolean isDiscarded;
+    private long plainBytes;
+
+    OpenPart(PartStore.Part file, Optional<Compression> compression) {
+        this.file = file;
+        this.compression = compression;
+    }
+
+    void append(byte[] bytes) throws IOException {
+        if (unflushed == null) {
+            var stream = new PartStream();
+            unflushed = new BufferedOutputStream(
+                    compression.isPresent() ? compression.get().compress(stream) : stream, BUFFER_BYTES);
+        }
+        unflushed.write(bytes);
+        plainBytes += bytes.length;
+    }
+
+    /** Returns the number of bytes appended, before compression. */
+    long plainBytes() {
+        return plainBytes;
+    }
+
+    /** Passes all bytes on to the file, which is then complete as it is. */
+    void flush() throws IOException {
+        var stream = unflushed;
+        if (stream != null) {
+            unflushed = null;
+            stream.close();
+        }
+    }
+
+    void finish() throws IOException {
+        flush();
+        file.finish();
+    }
+
+    /** Discards the bytes that are still buffered, and releases the native memory of a compressor. */
+    void discard() throws IOException {
+        isDiscarded = true;
+        flush();
+    }
+
+    /** A view of the file that leaves it open. */
+    private final class PartStream extends OutputStream {
+        @Override
+        public void write(int b) throws IOException {
+            write(new byte[] {(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            if (!isDiscarded) {
+                file.append(bytes, offset, length);
+            }
+        }
+    }
+}

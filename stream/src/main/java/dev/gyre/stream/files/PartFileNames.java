@@ -1,0 +1,112 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.stream.io.FileSink;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The file names of a transactional sink. Uncommitted files start with a dot. Committed files sort by snapshot.
+ *
+ * <table>
+ *   <caption>The successive names of a file with the prefix "part"</caption>
+ *   <tr><td>in progress</td><td>.part-&lt;generation&gt;-&lt;worker&gt;.writing</td></tr>
+ *   <tr><td>prepared</td><td>.part-&lt;generation&gt;-&lt;worker&gt;-&lt;snapshot&gt;.prepared</td></tr>
+ *   <tr><td>committed</td><td>part-&lt;snapshot, 12 digits&gt;-&lt;worker, 5 digits&gt;</td></tr>
+ * </table>
+ *
+ * <p>A {@link FileSink} may start several files between two snapshots, so each of its names ends with a further number.
+ * Its prepared files may last long, so they also name their owner, and have the extension {@code .pending}. Its committed
+ * files may have a suffix.
+ */
+public final class PartFileNames {
+    private final String prefix;
+    private final Pattern writing;
+    private final Pattern prepared;
+    private final Pattern pending;
+    private final Pattern part;
+
+    public PartFileNames(String prefix) {
+        if (!prefix.matches("[A-Za-z0-9_]+")) {
+            throw new IllegalArgumentException(
+                    "a file prefix must consist of letters, digits and underscores, but was \"" + prefix + "\"");
+        }
+        this.prefix = prefix;
+        this.writing = Pattern.compile("\\." + prefix + "-(\\d{1,18})-(\\d{1,9})(-\\d+)?\\.writing");
+        this.prepared = Pattern.compile("\\." + prefix + "-(\\d{1,18})-(\\d{1,9})-(\\d{1,18})\\.prepared");
+        this.pending = Pattern.compile(
+                "\\." + prefix + "-(\\d{1,18})-\\d+-\\d+-\\d+(-[^./]+)?\\.pending(\\.\\d+\\.(copy|replaced))?");
+        this.part = Pattern.compile(prefix + "-\\d{12,}-\\d{5,}(-\\d{5,}(\\..+)?)?");
+    }
+
+    public String prefix() {
+        return prefix;
+    }
+
+    String writing(long generation, int worker) {
+        return "." + prefix + "-" + generation + "-" + worker + ".writing";
+    }
+
+    String writing(long generation, int worker, long number) {
+        return "." + prefix + "-" + generation + "-" + worker + "-" + number + ".writing";
+    }
+
+    String pending(long generation, int worker, long snapshot, int number, String owner) {
+        return "." + prefix + "-" + generation + "-" + worker + "-" + snapshot + "-" + number + "-" + owner
+                + ".pending";
+    }
+
+    /** Returns whether {@code name} is a prepared file of a {@link FileSink}, or a step of its publication. */
+    boolean isPending(String name) {
+        return pending.matcher(name).matches();
+    }
+
+    /** Returns whether {@code name} is a prepared file of a {@link FileSink} that {@code cluster} cannot have written. */
+    boolean isPendingOfAnother(String name, Optional<String> cluster) {
+        return isPending(name)
+                && cluster.filter(id -> !name.contains("-" + id + ".")).isPresent();
+    }
+
+    boolean isPart(String name) {
+        return part.matcher(name).matches();
+    }
+
+    String part(long snapshot, int worker, int number) {
+        return String.format(Locale.ROOT, "%s-%012d-%05d-%05d", prefix, snapshot, worker, number);
+    }
+
+    String prepared(long generation, int worker, long snapshot) {
+        return "." + prefix + "-" + generation + "-" + worker + "-" + snapshot + ".prepared";
+    }
+
+    /** Returns the name of the file with which a cluster's node shows the others that it uses this folder. */
+    public String mark(int worker) {
+        return "." + prefix + "-" + worker + ".node";
+    }
+
+    boolean isPrepared(String name) {
+        return prepared.matcher(name).matches();
+    }
+
+    /** Returns the name that a prepared file gets when it is committed. */
+    String part(String preparedName) {
+        var match = prepared.matcher(preparedName);
+        if (!match.matches()) {
+            throw new IllegalArgumentException(preparedName + " is not the name of a prepared file");
+        }
+        return String.format(
+                Locale.ROOT, "%s-%012d-%05d", prefix, Long.parseLong(match.group(3)), Long.parseLong(match.group(2)));
+    }
+
+    /** Returns whether {@code name} is an uncommitted file of a generation before {@code generation}. */
+    boolean isLeftover(String name, long generation, boolean isPreparedToo) {
+        return isOlder(writing.matcher(name), generation)
+                || (isPreparedToo && isOlder(prepared.matcher(name), generation))
+                || (isPreparedToo && isOlder(pending.matcher(name), generation));
+    }
+
+    private static boolean isOlder(Matcher match, long generation) {
+        return match.matches() && Long.parseLong(match.group(1)) < generation;
+    }
+}

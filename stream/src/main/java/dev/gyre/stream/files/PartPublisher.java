@@ -1,0 +1,263 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.stream.api.PermanentFailure;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The second phase of the commit of both exactly-once file sinks, which gives prepared files their final names. It is
+ * idempotent, even if a consumer has removed the result: a prepared file that is missing has been published.
+ *
+ * <p>A file that was still open at the snapshot may have more bytes than the snapshot covers, and its writer may still
+ * be appending on an unreachable node. It is therefore not truncated, but replaced by a copy:
+ * <ol>
+ *   <li>The covered bytes are copied to {@code <name>.<generation>.copy}.
+ *   <li>The original is renamed to {@code <name>.<generation>.replaced}. If several generations try at once, only one
+ *       can succeed, and the new name says whose copy counts.
+ *   <li>That copy is renamed to the final name, by whichever generation gets there first.
+ * </ol>
+ *
+ * <p>The renamed original is kept until a later snapshot is committed. As long as a snapshot with an open file can be restored,
+ * the folder therefore has a trace of that file, and a folder without one has lost it.
+ */
+final class PartPublisher {
+    private static final Logger log = LoggerFactory.getLogger(PartPublisher.class);
+
+    private static final String COPY = ".copy";
+    private static final String REPLACED = ".replaced";
+
+    private final SinkFileSystem disk;
+    private final Path folder;
+    private final PartFileNames names;
+    private final long generation;
+    private final Optional<String> clusterId;
+
+    /** The originals whose copies this publisher has published. */
+    private final List<Path> replacedOriginals = new ArrayList<>();
+
+    PartPublisher(SinkFileSystem disk, Path folder, PartFileNames names, long generation, Optional<String> clusterId) {
+        this.disk = disk;
+        this.folder = folder;
+        this.names = names;
+        this.generation = generation;
+        this.clusterId = clusterId;
+    }
+
+    /**
+     * Checks that the files which were open at the restored snapshot still exist.
+     *
+     * @throws PermanentFailure if one does not, as in an empty volume
+     */
+    void requireOpenFiles(String sink, List<PreparedPart> restored) {
+        for (var part : restored) {
+            if (part.length() != PreparedPart.WHOLE && !hasTrace(folder, part) && !hasTrace(part.folder(), part)) {
+                throw new PermanentFailure(
+                        sink,
+                        "has lost " + part.length() + " bytes of output: the file " + part.name()
+                                + " of its snapshot is not in "
+                                + (part.folder().equals(folder) ? folder : part.folder() + ", nor in " + folder)
+                                + ". Mount that folder again, or copy its hidden files. If the job has run since this"
+                                + " snapshot, or from an older one, resume the last snapshot of that run. To continue"
+                                + " without the files, give the sink a new name and call flow.dropState(\""
+                                + sink + "\")");
+            }
+        }
+    }
+
+    /** Looks in the order of the renames, which an earlier generation may be making. */
+    private boolean hasTrace(Path where, PreparedPart part) {
+        return Files.isDirectory(where)
+                && SinkFileSystem.on(
+                        where,
+                        "listed",
+                        () -> Files.exists(where.resolve(part.name()))
+                                || replaced(where, part).isPresent()
+                                || hasAtLeast(where.resolve(part.target()), part.length()));
+    }
+
+    /** Checks the length of a published file. Its name proves little, because all runs from one savepoint use the same names. */
+    private static boolean hasAtLeast(Path file, long bytes) throws IOException {
+        try {
+            return Files.size(file) >= bytes;
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    /** Deletes the originals of the copies that have been published so far. Call this when another snapshot is committed. */
+    void deleteReplaced() {
+        replacedOriginals.forEach(file -> SinkFileSystem.change(file, "deleted", () -> disk.delete(file)));
+        replacedOriginals.clear();
+    }
+
+    void publish(List<PreparedPart> parts) {
+        for (var part : parts) {
+            var target = folder.resolve(part.target());
+            SinkFileSystem.change(target, "created from " + part.name(), () -> {
+                if (part.length() == PreparedPart.WHOLE) {
+                    moveOnce(folder.resolve(part.name()), target);
+                } else {
+                    replaceByCopy(part);
+                    publishCopy(part, target);
+                }
+            });
+        }
+        if (!parts.isEmpty()) {
+            SinkFileSystem.change(folder, "synced to disk", () -> disk.forceFolder(folder));
+        }
+    }
+
+    private void replaceByCopy(PreparedPart part) throws IOException {
+        var original = folder.resolve(part.name());
+        try {
+            copy(original, part.length(), folder.resolve(part.name() + "." + generation + COPY));
+            disk.move(original, folder.resolve(part.name() + "." + generation + REPLACED));
+        } catch (NoSuchFileException e) {
+            log.debug("{} has already been replaced", original, e);
+        }
+    }
+
+    /** Creates a durable copy of the bytes of {@code original} that a snapshot covers. */
+    private void copy(Path original, long length, Path copy) throws IOException {
+        long size = Files.size(original);
+        if (size < length) {
+            throw truncated(original, size, length);
+        }
+        try (var from = FileChannel.open(original);
+                var to = disk.create(copy)) {
+            var buffer = ByteBuffer.allocate(OpenPart.BUFFER_BYTES);
+            for (long left = length == PreparedPart.WHOLE ? size : length; left > 0; ) {
+                int read = from.read(buffer.clear().limit((int) Math.min(left, buffer.capacity())));
+                if (read < 0) {
+                    throw truncated(original, from.size(), length);
+                }
+                disk.write(to, buffer.flip());
+                left -= read;
+            }
+            disk.force(to);
+        }
+        disk.forceFolder(folder);
+    }
+
+    private static IOException truncated(Path file, long size, long length) {
+        return new IOException(file + " has " + size + " bytes, but the snapshot covers " + length
+                + "; restore the file from a backup");
+    }
+
+    private void publishCopy(PreparedPart part, Path target) throws IOException {
+        var replaced = replaced(folder, part);
+        if (replaced.isPresent()) {
+            // Each step must be durable before the next, or a power failure could bring the original back.
+            disk.forceFolder(folder);
+            moveOnce(folder.resolve(replaced.get() + COPY), target);
+            disk.forceFolder(folder);
+            replacedOriginals.add(folder.resolve(replaced.get() + REPLACED));
+        }
+    }
+
+    /** Returns {@code <name>.<generation>} if a generation has replaced the file in {@code where} by its copy. */
+    private Optional<String> replaced(Path where, PreparedPart part) throws IOException {
+        return disk.list(where).stream()
+                .filter(name -> name.startsWith(part.name() + ".") && name.endsWith(REPLACED))
+                .map(name -> name.substring(0, name.length() - REPLACED.length()))
+                .findFirst();
+    }
+
+    /**
+     * Copies a file that is still hidden in the sink's previous folder to the hidden {@code name} in this one. The
+     * previous folder is only read, because the job behind a savepoint may still be using it.
+     *
+     * @return the copy, or empty if the file has been published or is in this folder
+     */
+    Optional<PreparedPart> fetch(PreparedPart part, String name) {
+        if (part.folder().equals(folder) || !Files.isDirectory(part.folder())) {
+            return Optional.empty();
+        }
+        return SinkFileSystem.on(part.folder().resolve(part.name()), "copied to " + folder, () -> {
+            // This folder comes first, since both paths may lead to it and an earlier generation may be publishing
+            // there.
+            if (unpublished(folder, part).isPresent()) {
+                return Optional.empty();
+            }
+            var left = unpublished(part.folder(), part);
+            if (left.isEmpty()) {
+                return Optional.empty();
+            }
+            var target = folder.resolve(part.target());
+            if (Files.exists(target)) {
+                requireSameContent(left.get(), target, part.length());
+                return Optional.empty();
+            }
+            copy(left.get(), part.length(), folder.resolve(name));
+            log.info("{} was left unpublished, and appears as {}", left.get(), target);
+            return Optional.of(new PreparedPart(folder, name, part.target(), PreparedPart.WHOLE));
+        });
+    }
+
+    /** Checks that {@code target} has the bytes of {@code hidden} that a snapshot covers, and is not another run's file. */
+    private static void requireSameContent(Path hidden, Path target, long length) throws IOException {
+        long mismatch = Files.mismatch(hidden, target);
+        if (mismatch >= 0 && (length == PreparedPart.WHOLE || mismatch < length)) {
+            throw SinkFileSystem.failure(
+                    target, "created from " + hidden, new FileAlreadyExistsException(target.toString()));
+        }
+    }
+
+    /** Returns the hidden file in {@code where} that holds the bytes of {@code part}. */
+    private Optional<Path> unpublished(Path where, PreparedPart part) throws IOException {
+        var original = where.resolve(part.name());
+        return Files.exists(original)
+                ? Optional.of(original)
+                : replaced(where, part).map(name -> where.resolve(name + COPY)).filter(Files::exists);
+    }
+
+    private void moveOnce(Path from, Path target) throws IOException {
+        var parent = Objects.requireNonNull(target.getParent());
+        boolean isInSubfolder = !parent.equals(folder);
+        if (isInSubfolder && Files.exists(from)) {
+            disk.makeFolder(parent);
+        }
+        try {
+            disk.move(from, target);
+        } catch (NoSuchFileException e) {
+            if (Files.exists(from)) {
+                throw e; // a consumer has just removed the sub-folder
+            }
+            // The file was durable before it entered a snapshot, so it must have been committed already, and a consumer
+            // may have moved it away. The folder may still need its fsync.
+            log.debug("{} has already been committed from {}", target, from, e);
+        }
+        if (isInSubfolder && Files.exists(parent)) {
+            disk.forceFolder(parent);
+        }
+    }
+
+    /**
+     * Deletes the uncommitted files of earlier generations. Those in progress belong to no snapshot. A prepared one may
+     * be in the restored snapshot, waiting for another writer to open, so it may be deleted only after this generation's
+     * first committed snapshot.
+     *
+     * <p>The prepared files of another cluster stay, because it may resume. Without a cluster id, any prepared file may be
+     * another job's, so all of them stay.
+     */
+    void deleteLeftovers(boolean isPreparedToo) {
+        for (var name : SinkFileSystem.on(folder, "listed", () -> disk.list(folder))) {
+            if (names.isLeftover(name, generation, isPreparedToo && clusterId.isPresent())
+                    && !names.isPendingOfAnother(name, clusterId)) {
+                log.debug("Deleting {}, which an earlier generation left uncommitted", folder.resolve(name));
+                SinkFileSystem.change(folder.resolve(name), "deleted", () -> disk.delete(folder.resolve(name)));
+            }
+        }
+    }
+}

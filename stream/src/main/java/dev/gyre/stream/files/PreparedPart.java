@@ -1,0 +1,50 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.stream.io.FileSink;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A file of a {@link FileSink} as a snapshot records it.
+ *
+ * @param folder the sink's folder when the file was written
+ * @param name the hidden name in the sink's folder
+ * @param target the final path, relative to the sink's folder
+ * @param length the number of bytes that the snapshot covers, or {@link #WHOLE} if nothing is appended to the file
+ */
+record PreparedPart(Path folder, String name, String target, long length) {
+    static final long WHOLE = -1;
+
+    /** Returns the element of a committable, which consists of types that every job can serialize. */
+    List<Object> stored() {
+        return List.of(folder.toString(), name, target, length);
+    }
+
+    /** Parses a committable of a {@link FolderParts} or of a {@link PartFileWriter}, which implies {@code current}. */
+    static List<PreparedPart> parse(Object committable, Path current, PartFileNames names) {
+        if (!(committable instanceof List<?> elements)) {
+            throw foreign(committable, names);
+        }
+        return elements.stream()
+                .map(element -> switch (element) {
+                    case String name
+                    when names.isPrepared(name) -> new PreparedPart(current, name, names.part(name), WHOLE);
+                    case List<?> fields
+                    when fields.size() == 4
+                            && fields.get(0) instanceof String folder
+                            && fields.get(1) instanceof String name
+                            && names.isPending(name)
+                            && fields.get(2) instanceof String target
+                            && fields.get(3) instanceof Long length ->
+                        new PreparedPart(Path.of(folder), name, target, length);
+                    default -> throw foreign(committable, names);
+                })
+                .toList();
+    }
+
+    private static IllegalArgumentException foreign(Object committable, PartFileNames names) {
+        return new IllegalArgumentException("the snapshot contains " + committable
+                + ", which was not prepared by the file sink with the prefix \"" + names.prefix()
+                + "\"; resume the job with its previous sink and prefix");
+    }
+}

@@ -1,0 +1,100 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.stream.api.PermanentFailure;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The position of a {@link StoreReader}: the files that it has read, and its place in the next one. */
+final class ReadProgress {
+    /** The value of {@link Done#missingSinceDay} for a file that is listed. */
+    static final long PRESENT = -1;
+
+    private static final String FORMAT = "complete files 1";
+
+    private final TreeMap<String, Done> done = new TreeMap<>();
+    private Optional<Begun> begun = Optional.empty();
+
+    /** The stored form of {@link #done}, or null if that has changed since. */
+    private @Nullable List<Object> storedDone;
+
+    /** A change of the position. */
+    sealed interface Step {}
+
+    /** A file has been read up to a {@linkplain FileDecoder#cursor cursor}. */
+    record Begun(String name, String version, List<Long> cursor) implements Step {}
+
+    /** A file has been read to its end. The day is counted from 1970. */
+    record Done(String name, String version, long missingSinceDay) implements Step {}
+
+    /** A file that was read has been gone for so long that another one with its name counts as new. */
+    record Forgotten(String name) implements Step {}
+
+    void apply(Step step) {
+        switch (step) {
+            case Begun file -> begun = Optional.of(file);
+            case Done file -> {
+                done.put(file.name(), file);
+                begun = begun.filter(current -> !current.name().equals(file.name()));
+                storedDone = null;
+            }
+            case Forgotten(var name) -> {
+                done.remove(name);
+                storedDone = null;
+            }
+        }
+    }
+
+    Optional<Begun> begun() {
+        return begun;
+    }
+
+    boolean isDone(String name) {
+        return done.containsKey(name);
+    }
+
+    List<Done> done() {
+        return List.copyOf(done.values());
+    }
+
+    /** Returns the form for a snapshot, which every job can serialize. */
+    Object stored() {
+        if (storedDone == null) {
+            storedDone = done.values().stream()
+                    .<Object>map(file -> List.of(file.name(), file.version(), file.missingSinceDay()))
+                    .toList();
+        }
+        return List.of(
+                FORMAT,
+                storedDone,
+                begun.map(file -> List.<Object>of(file.name(), file.version(), file.cursor()))
+                        .orElse(List.of()));
+    }
+
+    static ReadProgress parse(String place, Optional<Object> position) {
+        var progress = new ReadProgress();
+        if (position.isEmpty()) {
+            return progress;
+        }
+        if (!(position.get() instanceof List<?> all
+                && all.size() == 3
+                && FORMAT.equals(all.get(0))
+                && all.get(1) instanceof List<?> files
+                && all.get(2) instanceof List<?> current)) {
+            throw new PermanentFailure(
+                    place,
+                    "cannot be read from a position that another kind of source or a later release has stored. Give the source a new name");
+        }
+        for (var file : files) {
+            var fields = (List<?>) file;
+            progress.apply(new Done((String) fields.get(0), (String) fields.get(1), (Long) fields.get(2)));
+        }
+        if (!current.isEmpty()) {
+            var cursor =
+                    ((List<?>) current.get(2)).stream().map(Long.class::cast).toList();
+            progress.apply(new Begun((String) current.get(0), (String) current.get(1), cursor));
+        }
+        return progress;
+    }
+}

@@ -1,0 +1,13 @@
+package dev.gyre.stream.files;
+
+/**
+ * The limits at which a file is finished.
+ *
+ * @param bytes the size before compression
+ * @param ageNanos the time since the file's first record
+ * @param openFiles the number of files that one writer has open at a time
+ */
+public record RollingPolicy(long bytes, long ageNanos, int openFiles) {
+    /** Files that are large enough for batch readers, few enough for a folder, and within the usual descriptor limit. */
+    public static final RollingPolicy DEFAULT = new RollingPolicy(128L << 20, 60_000_000_000L, 64);
+}

@@ -1,0 +1,213 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.stream.api.PendingOutput;
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.api.SinkFinding;
+import dev.gyre.stream.api.SinkNotice;
+import dev.gyre.stream.io.FileSink;
+import dev.gyre.stream.io.OutputFormat;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The exactly-once writer of a {@link FileSink}. It encodes records, sorts them into sub-folders, and decides when a file
+ * ends. Its {@link PartStore} keeps the files open across snapshots, and publishes them.
+ */
+public final class RollingWriter<T> implements Sink.Writer<T> {
+    private final PartStore store;
+    private final Function<IOException, RuntimeException> explain;
+    private final PartLayout<T> layout;
+    private final RollingPolicy policy;
+    private final SinkEnvironment environment;
+    private final OutputFormat.Encoder<? super T> encoder;
+    private final byte[] header;
+    private final List<FolderLevel.Namer<T>> namers;
+
+    /** The open files by sub-folder, oldest first. */
+    private final LinkedHashMap<String, Part> open = new LinkedHashMap<>();
+
+    /** The open file of the previous record, which usually takes the next one too. */
+    private @Nullable Part current;
+
+    /** A failed write, which has lost other records than its own, and which {@code onError} must not skip. */
+    private @Nullable RuntimeException failure;
+
+    private record Part(String subfolder, OpenPart content, long createdNanos) {}
+
+    /**
+     * Creates a writer.
+     *
+     * @param store opens the store, which the writer then owns
+     * @param explain translates a failed write into a message for the user
+     */
+    public RollingWriter(
+            Supplier<PartStore> store,
+            Function<IOException, RuntimeException> explain,
+            PartLayout<T> layout,
+            RollingPolicy policy,
+            SinkEnvironment environment) {
+        this.explain = explain;
+        this.layout = layout;
+        this.policy = policy;
+        this.environment = environment;
+        this.encoder = layout.format().newEncoder();
+        this.header = layout.format().header();
+        this.namers = layout.levels().stream().map(FolderLevel::newNamer).toList();
+        this.store = store.get();
+    }
+
+    @Override
+    public void write(T value, long time) {
+        requireIntact();
+        var subfolder = subfolderOf(value, time);
+        var bytes = encoder.encode(value);
+        try {
+            var part = current != null && current.subfolder.equals(subfolder) ? current : partIn(subfolder);
+            current = part;
+            part.content.append(bytes);
+            if (part.content.plainBytes() >= policy.bytes()) {
+                roll(part);
+            }
+        } catch (IOException | RuntimeException e) {
+            throw failed(e);
+        }
+    }
+
+    private String subfolderOf(T value, long time) {
+        var path = "";
+        for (int i = 0; i < namers.size(); i++) {
+            var level = namers.get(i).folderOf(value, time);
+            path = i == 0 ? level : path + "/" + level;
+        }
+        return path;
+    }
+
+    private Part partIn(String subfolder) throws IOException {
+        var part = open.get(subfolder);
+        if (part == null) {
+            if (open.size() >= policy.openFiles()) {
+                roll(open.firstEntry().getValue());
+            }
+            part = new Part(
+                    subfolder, new OpenPart(store.create(subfolder), layout.compression()), environment.nanoTime());
+            open.put(subfolder, part);
+            part.content.append(header);
+        }
+        return part;
+    }
+
+    private void roll(Part part) throws IOException {
+        part.content.finish();
+        open.remove(part.subfolder);
+        current = null;
+    }
+
+    private boolean isOldestDue() {
+        return !open.isEmpty()
+                && environment.nanoTime() - open.firstEntry().getValue().createdNanos >= policy.ageNanos();
+    }
+
+    private RuntimeException failed(Exception e) {
+        failure = e instanceof IOException io ? explain.apply(io) : (RuntimeException) e;
+        return failure;
+    }
+
+    private void requireIntact() {
+        if (failure != null) {
+            throw failure;
+        }
+    }
+
+    @Override
+    public void flush() {
+        requireIntact();
+    }
+
+    @Override
+    public void completeOutput() {
+        requireIntact();
+        try {
+            for (var part : List.copyOf(open.values())) {
+                roll(part);
+            }
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public PendingOutput pendingOutput() {
+        var finished = store.pendingOutput();
+        return finished == PendingOutput.NONE && isOldestDue() ? PendingOutput.SOME : finished;
+    }
+
+    @Override
+    public Optional<Object> prepare(long snapshot) {
+        requireIntact();
+        try {
+            while (isOldestDue()) {
+                roll(open.firstEntry().getValue());
+            }
+            for (var part : open.values()) {
+                part.content.flush();
+            }
+            return store.prepare(snapshot);
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    @Override
+    public void committed(long snapshot) {
+        store.committed(snapshot);
+    }
+
+    @Override
+    public void commit(Object preparedElsewhere) {
+        store.commit(preparedElsewhere);
+    }
+
+    @Override
+    public boolean isReady() {
+        return store.isReady();
+    }
+
+    @Override
+    public boolean hasArrived() {
+        return store.hasArrived();
+    }
+
+    @Override
+    public boolean hasShown() {
+        return store.hasShown();
+    }
+
+    @Override
+    public Optional<SinkNotice> statusNotice() {
+        return statusFinding().map(SinkFinding::toNotice);
+    }
+
+    @Override
+    public Optional<SinkFinding> statusFinding() {
+        return store.statusFinding();
+    }
+
+    @Override
+    public void close() {
+        try {
+            for (var part : open.values()) {
+                part.content.discard();
+            }
+        } catch (IOException e) {
+            throw explain.apply(e);
+        } finally {
+            store.close();
+        }
+    }
+}

@@ -1,0 +1,320 @@
+package dev.gyre.stream.files;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A log and the files that may have been rotated from it, at one moment, as seen from a position in one of them.
+ *
+ * <p>Listing a folder is not atomic, and misses or repeats a file that is renamed meanwhile. A listing therefore counts
+ * only if the next one has the same files under the same names.
+ */
+final class RotatedFiles {
+    /** As many symbolic links as Linux follows. */
+    private static final int MAX_LINKS = 40;
+
+    /** A gzip file that is larger than its header with the longest name cannot be empty. */
+    private static final int MAX_EMPTY_GZIP_BYTES = 512;
+
+    /** How long logrotate's {@code renamecopy} is given to move {@code app.log.tmp} to its final name. */
+    private static final Duration MAX_TRANSIT = Duration.ofMinutes(1);
+
+    /** How much older than the last write that the reader has seen a copy of the same file can be. */
+    private static final Duration COPY_MARGIN = Duration.ofSeconds(2);
+
+    private static final String IN_TRANSIT = ".tmp";
+
+    private final Path target;
+    private final RotatedNames names;
+    private final FilePosition position;
+    private final Optional<FoundFile> current;
+    private final TreeMap<Path, FoundFile> rotated = new TreeMap<>();
+
+    private RotatedFiles(Path log, List<Path> furtherFolders, FilePosition position) throws IOException {
+        this.target = target(log);
+        this.names = new RotatedNames(FileNameFilter.nameOf(target), Files.isSymbolicLink(log));
+        this.position = position;
+        this.current = FoundFile.at(log);
+        var folder = folderOf(target);
+        for (var entry : entries(folder)) {
+            add(entry);
+            // A subfolder that has a file of the log's name belongs to another log.
+            if (Files.isDirectory(entry)
+                    && !FileNameFilter.nameOf(entry).startsWith(".")
+                    && !Files.exists(entry.resolve(FileNameFilter.nameOf(target)))) {
+                try {
+                    addCandidates(entry);
+                } catch (AccessDeniedException e) {
+                    // It cannot hold files that the job could read. This is usual for the subfolders of /var/log.
+                }
+            }
+        }
+        for (var further : furtherFolders) {
+            addCandidates(folder.resolve(further).normalize());
+        }
+    }
+
+    /**
+     * Lists the files of {@code log}.
+     *
+     * @throws FoundFile.Moving if a rotation is renaming them
+     */
+    static RotatedFiles list(Path log, List<Path> furtherFolders, FilePosition position) {
+        return SinkFileSystem.on(log, "read", () -> {
+            var first = new RotatedFiles(log, furtherFolders, position);
+            var second = new RotatedFiles(log, furtherFolders, position);
+            if (!first.identities().equals(second.identities())) {
+                throw new FoundFile.Moving();
+            }
+            second.dropTwins();
+            return second;
+        });
+    }
+
+    /** Returns the path to which the symbolic links of {@code log} lead, even if there is no file at the moment. */
+    static Path target(Path log) throws IOException {
+        var target = log.toAbsolutePath();
+        try {
+            for (int i = 0; i < MAX_LINKS && Files.isSymbolicLink(target); i++) {
+                target = folderOf(target)
+                        .toRealPath()
+                        .resolve(Files.readSymbolicLink(target))
+                        .normalize();
+            }
+        } catch (NoSuchFileException e) {
+            throw new FoundFile.Moving();
+        }
+        return target;
+    }
+
+    static Path folderOf(Path file) {
+        return Objects.requireNonNullElse(file.getParent(), file);
+    }
+
+    private static List<Path> entries(Path folder) throws IOException {
+        var entries = new ArrayList<Path>();
+        try (var stream = Files.newDirectoryStream(folder)) {
+            stream.forEach(entries::add);
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (DirectoryIteratorException e) {
+            throw new IOException(e);
+        }
+        return entries;
+    }
+
+    private void addCandidates(Path folder) throws IOException {
+        for (var entry : entries(folder)) {
+            if (names.isCandidate(FileNameFilter.nameOf(entry))) {
+                add(entry);
+            }
+        }
+    }
+
+    private void add(Path file) throws IOException {
+        boolean isCandidate = names.isCandidate(FileNameFilter.nameOf(file));
+        try {
+            var attributes = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+            var stat = FileStat.of(attributes);
+            if (attributes.isRegularFile() && !file.equals(target) && (isCandidate || hasInode(stat))) {
+                rotated.put(file, new FoundFile(file, stat));
+            }
+        } catch (NoSuchFileException e) {
+            if (isCandidate) {
+                throw new FoundFile.Moving();
+            }
+        }
+    }
+
+    private List<String> identities() {
+        return Stream.concat(current.stream(), rotated.values().stream())
+                .map(file -> file.path() + " " + file.stat().id())
+                .toList();
+    }
+
+    /** Keeps {@code a} rather than {@code a.gz}, which may be incomplete, unless {@code a} is left from earlier times. */
+    private void dropTwins() {
+        for (var packed : List.copyOf(rotated.values())) {
+            var plain = rotated.get(packed.path().resolveSibling(RotatedNames.uncompressed(packed.name())));
+            if (plain != null && !plain.equals(packed)) {
+                boolean isStale = !isRecentEnough(plain) && !hasInode(plain.stat());
+                rotated.remove(isStale ? plain.path() : packed.path());
+            }
+        }
+    }
+
+    /** Returns whether a file has been written late enough to be a copy of the position's. */
+    boolean isRecentEnough(FoundFile file) {
+        return file.stat().modified() >= position.file().modified() - COPY_MARGIN.toNanos();
+    }
+
+    /** Returns whether the current file is the position's own, given that it has other content. */
+    boolean isTruncated() {
+        if (position.isRotated() || withInode().isPresent() || current.isEmpty()) {
+            return false;
+        }
+        var own = position.file();
+        var now = current.get().stat();
+        // A folder has been modified since its creation, so it shows whether creation times are reported.
+        boolean hasBirths = own.created() != 0
+                || FileStat.at(folderOf(target))
+                        .filter(folder -> folder.created() != 0)
+                        .isPresent();
+        return own.mayBe(now) && (!hasBirths || !position.hasTime() || own.birth() == now.birth());
+    }
+
+    private boolean hasInode(FileStat stat) {
+        return stat.id() != 0 && position.file().mayBe(stat);
+    }
+
+    /** Returns the file that has the log's name. */
+    Optional<FoundFile> current() {
+        return current;
+    }
+
+    boolean isCurrent(FoundFile file) {
+        return current.equals(Optional.of(file));
+    }
+
+    /** Returns the rotated file that has the position's inode. */
+    Optional<FoundFile> withInode() {
+        return rotated.values().stream().filter(file -> hasInode(file.stat())).findFirst();
+    }
+
+    /**
+     * Returns the files that may be the position's, the most likely first. The order matters if several begin with the
+     * same text. The current file comes before uncompressed copies, because it may have been restored from a backup.
+     */
+    List<FoundFile> candidates() {
+        var closest = closestInTime();
+        var all = new ArrayList<FoundFile>();
+        withInode().ifPresent(all::add);
+        closest.stream()
+                .filter(file -> RotatedNames.isCompressed(file.name()) && isNotOlder(file))
+                .forEach(all::add);
+        current.filter(file -> !position.isRotated() || hasInode(file.stat())).ifPresent(all::add);
+        all.addAll(closest);
+        return all.stream().distinct().toList();
+    }
+
+    /** Returns the rotated files that are not older than the position's, oldest first, and then the others. */
+    List<FoundFile> closestInTime() {
+        long time = position.file().modified();
+        return rotated.values().stream()
+                .sorted(Comparator.comparing((FoundFile file) -> !isNotOlder(file))
+                        .thenComparingLong(file -> Math.abs(file.stat().modified() - time)))
+                .toList();
+    }
+
+    private boolean isNotOlder(FoundFile file) {
+        return file.stat().modified() >= position.file().modified();
+    }
+
+    /** Returns whether the log has been rotated before. */
+    boolean hasRotatedFiles() {
+        return rotated.values().stream().anyMatch(file -> names.isConventional(file.name()));
+    }
+
+    /**
+     * Returns the files with content that follow {@code file}, which is the position's, in the order of their writing.
+     * The current file is the last.
+     */
+    List<FoundFile> after(FoundFile file) {
+        var inTransit = rotated.get(target.resolveSibling(FileNameFilter.nameOf(target) + IN_TRANSIT));
+        if (inTransit != null
+                && !inTransit.equals(file)
+                && inTransit.stat().quiet().compareTo(MAX_TRANSIT) < 0) {
+            throw new FoundFile.Moving();
+        }
+        var later = seriesFrom(file);
+        return withCurrent(later.stream().skip(1).filter(beforeCurrent(seriesOf(file))));
+    }
+
+    /** Returns {@code file} and the later files of its series. */
+    private List<FoundFile> seriesFrom(FoundFile file) {
+        // Late writes must not make this file look newer than its successor.
+        long time = position.hasTime()
+                ? Math.min(position.file().modified(), file.stat().modified())
+                : file.stat().modified();
+        var own =
+                new FoundFile(file.path(), new FileStat(0, 0, time, file.stat().created()));
+        var series = names.oldestFirst(rotated.values().stream()
+                .filter(seriesOf(file))
+                .map(other -> other.equals(file) ? own : other)
+                .toList());
+        return series.subList(series.indexOf(own), series.size());
+    }
+
+    /** Returns the first file after {@code file} whose number shows that its predecessor is missing. */
+    Optional<FoundFile> afterGap(FoundFile file) {
+        var series = seriesFrom(file);
+        return IntStream.range(1, series.size())
+                .filter(i -> names.hasGap(series.get(i - 1), series.get(i)))
+                .mapToObj(series::get)
+                .findFirst();
+    }
+
+    /** Returns a test that fails for a file that has been created for the next period, before the link points to it. */
+    private Predicate<FoundFile> beforeCurrent(Predicate<FoundFile> series) {
+        var now = current.map(file -> new FoundFile(target, file.stat())).filter(series);
+        return file -> now.map(log -> names.oldestFirst(List.of(log, file)).indexOf(log) == 1)
+                .orElse(true);
+    }
+
+    /** Returns a test for the files of the same series as {@code file}. */
+    private Predicate<FoundFile> seriesOf(FoundFile file) {
+        var folder = folderOf(file.path());
+        var shape = names.shape(file.name());
+        return other ->
+                RotatedNames.areOfOneSeries(folderOf(other.path()), folder) && shape.equals(names.shape(other.name()));
+    }
+
+    /** Returns a file that looks like a later one of this log, but that {@link #after} does not return. */
+    Optional<FoundFile> stray(FoundFile file) {
+        if (file.name().endsWith(IN_TRANSIT)) {
+            return Optional.empty();
+        }
+        return rotated.values().stream()
+                .filter(other -> other.stat().modified() > file.stat().modified())
+                .filter(seriesOf(file).negate())
+                .filter(other -> names.isConventional(other.name()) && hasContent(other))
+                .findFirst();
+    }
+
+    /** Returns the files with content that have been written since the position's, for when that is not found. */
+    List<FoundFile> writtenSince(Predicate<FoundFile> isEligible) {
+        return withCurrent(closestInTime().stream()
+                .filter(file -> position.hasTime()
+                        && file.stat().modified() > position.file().modified())
+                .filter(file -> names.isConventional(file.name()) && isEligible.test(file))
+                .filter(file ->
+                        !RotatedNames.isCompressed(file.name()) || file.name().endsWith(".gz")));
+    }
+
+    private List<FoundFile> withCurrent(Stream<FoundFile> files) {
+        return Stream.concat(files, current.stream())
+                .filter(RotatedFiles::hasContent)
+                .toList();
+    }
+
+    private static boolean hasContent(FoundFile file) {
+        long size = file.stat().size();
+        return size > MAX_EMPTY_GZIP_BYTES || (size > 0 && file.head(1).length > 0);
+    }
+}

@@ -1,0 +1,247 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
+import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.api.RawRecord;
+import dev.gyre.stream.api.TransientFailure;
+import dev.gyre.stream.connector.BackgroundThread;
+import dev.gyre.stream.connector.ReadAhead;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The task of a {@link StoreReader}'s background thread. It lists the store, and decodes new files in the order of their names. */
+final class StoreFetcher<T> implements BackgroundThread.Task {
+    /** The size that a batch is taken to have. Decoders keep their batches small. */
+    static final int BATCH_BYTES = 256 << 10;
+
+    /** For how long a file that was read is remembered after it has disappeared, as it does while a volume is not mounted. */
+    private static final int REMEMBERED_DAYS = 7;
+
+    private static final Duration WAIT_FOR_ROOM = Duration.ofSeconds(1);
+
+    private final StoreInput<T> input;
+    private final int partition;
+    private final ReadAhead.Queue<ReadBatch<T>> queue;
+    private final Retries retries = new Retries();
+
+    /** The position after the last batch in the queue. */
+    private final ReadProgress progress;
+
+    private volatile boolean isCaughtUp;
+    private volatile List<Problem> warnings = List.of();
+    private volatile Lag lag = Lag.UNKNOWN;
+
+    StoreFetcher(StoreInput<T> input, int partition, ReadProgress progress, ReadAhead.Queue<ReadBatch<T>> queue) {
+        this.input = input;
+        this.partition = partition;
+        this.progress = progress;
+        this.queue = queue;
+    }
+
+    /** Returns whether the queue has received all files of the last listing. */
+    boolean isCaughtUp() {
+        return isCaughtUp;
+    }
+
+    Optional<String> outage() {
+        return retries.outage();
+    }
+
+    List<Problem> warnings() {
+        return warnings;
+    }
+
+    /** Returns the size of the files that are not decoded to their end. */
+    Lag lag() {
+        return lag;
+    }
+
+    @Override
+    public void run(BackgroundThread self) {
+        try {
+            do {
+                retries.run(() -> readNewFiles(self), time -> pause(self, time));
+                isCaughtUp = !self.isClosed();
+            } while (input.following().isPresent()
+                    && pause(self, input.following().get()));
+            self.close();
+        } catch (TransientFailure e) {
+            if (!self.isClosed()) {
+                throw e;
+            }
+        }
+    }
+
+    private static boolean pause(BackgroundThread self, Duration time) {
+        try {
+            self.pause(time);
+            return !self.isClosed();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("the reader of files was interrupted", e);
+        }
+    }
+
+    private void readNewFiles(BackgroundThread self) {
+        var listed = new TreeMap<String, FileStore.Entry>();
+        input.store().list("", input.isRecursive()).forEach(file -> listed.put(file.name(), file));
+        retries.succeeded();
+        review(listed);
+        var files = new ArrayList<FileStore.Entry>();
+        progress.begun().flatMap(begun -> resume(begun, listed)).ifPresent(files::add);
+        var resumed = List.copyOf(files);
+        listed.values().stream()
+                .filter(file -> input.isIn(partition, file.name()) && !progress.isDone(file.name()))
+                .filter(file -> (file.size() > 0 || !input.skipsEmpty())
+                        && !resumed.contains(file)
+                        && input.selects().test(file.name()))
+                .forEach(files::add);
+        long left = files.stream().mapToLong(FileStore.Entry::size).sum();
+        for (var file : files) {
+            isCaughtUp = false;
+            lag = Lag.ofBytes(left);
+            if (self.isClosed()) {
+                return;
+            }
+            read(file, self);
+            left -= file.size();
+        }
+        lag = Lag.ofBytes(0);
+    }
+
+    /** Compares the files that have been read with a listing. */
+    private void review(Map<String, FileStore.Entry> listed) {
+        long today = LocalDate.now(ZoneOffset.UTC).toEpochDay();
+        var replaced = new ArrayList<String>();
+        var steps = new ArrayList<ReadProgress.Step>();
+        for (var done : progress.done()) {
+            var file = listed.get(done.name());
+            boolean wasPresent = done.missingSinceDay() == ReadProgress.PRESENT;
+            if (wasPresent == (file == null)) {
+                steps.add(
+                        new ReadProgress.Done(done.name(), done.version(), wasPresent ? today : ReadProgress.PRESENT));
+            } else if (file == null
+                    && today - done.missingSinceDay() > REMEMBERED_DAYS
+                    && input.selects().test(done.name())) {
+                steps.add(new ReadProgress.Forgotten(done.name()));
+            }
+            if (file != null
+                    && !file.version().equals(done.version())
+                    && input.selects().test(done.name())) {
+                replaced.add(done.name());
+            }
+        }
+        if (!steps.isEmpty()) {
+            send(new ReadBatch<>(), steps);
+        }
+        warnings = findWarnings(listed, replaced);
+    }
+
+    private List<Problem> findWarnings(Map<String, FileStore.Entry> listed, List<String> replaced) {
+        var found = new ArrayList<Problem>();
+        if (!replaced.isEmpty()) {
+            found.add(OperatorProblem.INPUT_FILE_REPLACED.problem("does not read " + describe(replaced)
+                    + " again, although the content may have changed. Give new data a new name"));
+        }
+        if (partition > 0) {
+            return found;
+        } // the others concern all partitions
+        var skipped = listed.values().stream()
+                .filter(file -> file.size() > 0)
+                .map(FileStore.Entry::name)
+                .filter(name -> input.reasonToSkip().apply(name).isPresent())
+                .toList();
+        if (!skipped.isEmpty()) {
+            found.add(OperatorProblem.INPUT_FILES_SKIPPED.problem("skips " + describe(skipped) + ": "
+                    + input.reasonToSkip().apply(skipped.getFirst()).orElseThrow()
+                    + ". Rename it, or leave it out with excluding(…)"));
+        } else if (progress.done().isEmpty() && listed.keySet().stream().noneMatch(input.selects())) {
+            found.add(OperatorProblem.NO_INPUT_FILES.problem("finds no files in " + input.store().place()
+                    + ". Check the location and the patterns, and use recursive() for sub-folders"));
+        }
+        return found;
+    }
+
+    private String describe(List<String> names) {
+        return input.store().place() + "/" + names.getFirst()
+                + (names.size() == 1 ? "" : " and " + (names.size() - 1) + " other files");
+    }
+
+    /** Returns the file that has been read in part, unless the program leaves it out. */
+    private Optional<FileStore.Entry> resume(ReadProgress.Begun begun, Map<String, FileStore.Entry> listed) {
+        if (!input.selects().test(begun.name())) {
+            send(
+                    new ReadBatch<>(),
+                    List.of(new ReadProgress.Done(begun.name(), begun.version(), ReadProgress.PRESENT)));
+            return Optional.empty();
+        }
+        var file = listed.get(begun.name());
+        if (file == null || !file.version().equals(begun.version())) {
+            throw new PermanentFailure(
+                    input.store().place() + "/" + begun.name(),
+                    "was " + (file == null ? "deleted" : "replaced")
+                            + " before it had been read to its end. Restore it, or continue without its rest with excluding(…)");
+        }
+        return Optional.of(file);
+    }
+
+    private void read(FileStore.Entry file, BackgroundThread self) {
+        var content = new FileContent(input.store(), file);
+        try {
+            decode(file, content, self);
+        } catch (FileContent.Changed e) {
+            throw new TransientFailure(
+                    String.valueOf(e.getMessage()), e); // the next listing tells whether records are lost
+        }
+    }
+
+    private void decode(FileStore.Entry file, FileContent content, BackgroundThread self) {
+        var done = new ReadProgress.Done(file.name(), file.version(), ReadProgress.PRESENT);
+        var batch = new ReadBatch<T>();
+        try (var decoder = input.format()
+                .open(content, progress.begun().map(ReadProgress.Begun::cursor).orElse(List.of()))) {
+            while (decoder.read(batch)) {
+                send(batch, List.of(new ReadProgress.Begun(file.name(), file.version(), decoder.cursor())));
+                batch = new ReadBatch<>();
+                if (!awaitRoom(self)) {
+                    return;
+                }
+            }
+        } catch (IOException e) {
+            content.check();
+            batch.reject(
+                    RawRecord.of(
+                            (progress.begun().isPresent() ? "the rest of " : "") + content.name(),
+                            "a file of " + file.size() + " bytes"),
+                    e);
+        } catch (RuntimeException e) {
+            content.check();
+            throw e;
+        }
+        send(batch, List.of(done));
+        var unused = awaitRoom(self);
+    }
+
+    private void send(ReadBatch<T> batch, List<ReadProgress.Step> steps) {
+        steps.forEach(batch::add);
+        steps.forEach(progress::apply);
+        queue.add(batch, BATCH_BYTES);
+    }
+
+    private boolean awaitRoom(BackgroundThread self) {
+        boolean isOpen = !self.isClosed();
+        while (isOpen && queue.room() == 0) {
+            isOpen = pause(self, WAIT_FOR_ROOM);
+        }
+        return isOpen;
+    }
+}

@@ -1,0 +1,108 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.Polled;
+import dev.gyre.stream.api.ReadStatus;
+import dev.gyre.stream.api.Source;
+import dev.gyre.stream.connector.BackgroundThread;
+import dev.gyre.stream.connector.ReadAhead;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A partition of a source of complete files. It emits what a {@link StoreFetcher} has decoded.
+ *
+ * @param <T> the type of the records
+ */
+public final class StoreReader<T> implements Source.Partition<T> {
+    /** The most batches that wait for the worker. */
+    private static final int QUEUED_BATCHES = 16;
+
+    private static final Polled WAIT = Polled.later(Duration.ofMillis(10));
+
+    private final StoreInput<T> input;
+    private final ReadProgress progress;
+    private final ReadAhead.Queue<ReadBatch<T>> queue;
+    private final StoreFetcher<T> fetcher;
+    private final BackgroundThread thread;
+
+    /** Starts to read the files of a partition that follow a position. */
+    public StoreReader(StoreInput<T> input, int partition, Optional<Object> position) {
+        var place = input.store().place();
+        this.input = input;
+        this.progress = ReadProgress.parse(place, position);
+        this.queue = ReadAhead.ofBytes((long) QUEUED_BATCHES * StoreFetcher.BATCH_BYTES)
+                .newQueue(this::wake);
+        this.fetcher = new StoreFetcher<>(input, partition, ReadProgress.parse(place, position), queue);
+        this.thread = BackgroundThread.start("gyre-files " + partition + " of " + place, fetcher);
+    }
+
+    private void wake() {
+        thread.wake();
+    }
+
+    @Override
+    public Polled poll(Output<T> out, int max) {
+        for (int left = max; left > 0; ) {
+            // These are read first, because the thread sets them after its last batch.
+            boolean isAll = fetcher.isCaughtUp() && input.following().isEmpty();
+            boolean hasFailed = thread.hasFailed();
+            var batch = queue.take();
+            if (batch.isEmpty()) {
+                if (hasFailed) {
+                    thread.check();
+                }
+                return isAll ? Polled.FINISHED : WAIT;
+            }
+            left -= batch.get().replay(out, progress);
+        }
+        return Polled.MORE;
+    }
+
+    @Override
+    public boolean isReady() {
+        return !queue.isEmpty() || thread.hasFailed();
+    }
+
+    @Override
+    public ReadStatus statusAfterPoll() {
+        if (fetcher.outage().isPresent() && queue.isEmpty()) {
+            return ReadStatus.UNREACHABLE;
+        }
+        return input.following().isPresent() && fetcher.isCaughtUp() && queue.isEmpty()
+                ? ReadStatus.CAUGHT_UP
+                : ReadStatus.BEHIND;
+    }
+
+    @Override
+    public Lag inputLag() {
+        return fetcher.lag();
+    }
+
+    @Override
+    public List<String> partitionWarnings() {
+        return partitionFindings().stream().map(Problem::text).toList();
+    }
+
+    @Override
+    public List<Problem> partitionFindings() {
+        return fetcher.outage()
+                .map(reason -> List.of(OperatorProblem.BUCKET_UNAVAILABLE.problem("waits for its bucket: " + reason)))
+                .orElse(fetcher.warnings());
+    }
+
+    @Override
+    public Object position() {
+        return progress.stored();
+    }
+
+    @Override
+    public void close() {
+        thread.close();
+        queue.close();
+    }
+}

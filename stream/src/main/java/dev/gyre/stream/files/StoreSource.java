@@ -1,0 +1,40 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.stream.api.Source;
+import dev.gyre.stream.io.CompleteFiles;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The source that a {@link CompleteFiles} creates. */
+public record StoreSource<T>(StoreInput<T> input) implements Source<T> {
+    @Override
+    public List<String> partitions() {
+        return IntStream.range(0, input.partitions())
+                .mapToObj(Integer::toString)
+                .toList();
+    }
+
+    @Override
+    public void checkInputAtStart() {
+        // No file is likely to have such a name, so this costs one short request.
+        var unused = input.store().list(".gyre-probe", false);
+    }
+
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return Map.of(
+                "connector",
+                "complete files",
+                "location",
+                input.store().place(),
+                "partitions",
+                Integer.toString(input.partitions()));
+    }
+
+    @Override
+    public Partition<T> open(String name, Optional<Object> position) {
+        return new StoreReader<>(input, Integer.parseInt(name), position);
+    }
+}

@@ -1,0 +1,31 @@
+package dev.gyre.stream.files;
+
+import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.io.TextFiles;
+import java.util.Map;
+import java.util.Optional;
+
+/** The sink of {@link TextFiles#transactional(java.nio.file.Path, String)}, with a file per snapshot and worker. */
+public record TransactionalSink(OutputFolder output) implements Sink<Object> {
+    @Override
+    public Writer<Object> open(Context context) {
+        return open(context, SinkEnvironment.UNKNOWN);
+    }
+
+    @Override
+    public Writer<Object> open(Context context, SinkEnvironment environment) {
+        output.open(environment, false);
+        return new PartFileWriter(output, context, environment.clusterId());
+    }
+
+    @Override
+    public Optional<String> place() {
+        return output.place();
+    }
+
+    @Override
+    public Map<String, String> snapshotIdentity() {
+        return output.snapshotIdentity();
+    }
+}
