@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.Outcome;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.handle.JobStatus;
 import dev.gyre.stream.routes.RemoteJob;
 import dev.gyre.testsupport.Needs;
@@ -86,7 +87,8 @@ class JobUpgradeTest {
                         cluster,
                         "n2",
                         "the new node reports why it gets no work",
-                        status -> status.path("notices").toString().contains("earlier release of Gyre"));
+                        status -> status.path("findings").findValuesAsText("code").stream()
+                                .anyMatch(List.of(JobProblem.JOB_LEADER_OUTDATED.id(), JobProblem.PROGRAM_DIFFERS.id())::contains));
             }
 
             cluster.upgradeAndConnect("n1");

@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import dev.gyre.core.Internal;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.LocalHost;
@@ -761,15 +762,14 @@ public final class LocalJob implements JobHandle, AutoCloseable {
         return handle.join().fetchStatus();
     }
 
-    /** Adds the job's latest failure to a status, because a restart would otherwise go unnoticed. */
     private StatusRecord withFailure(StatusRecord status) {
-        return failure()
-                .map(failure -> status.withFailure(
-                        failure instanceof JobException || status.notices().contains(failure.getMessage())
-                                ? String.valueOf(failure.getMessage())
-                                : "a worker failed, and the job restarted from its last snapshot: " + failure,
-                        failure instanceof JobException))
-                .orElse(status);
+        var failure = permanentFailure;
+        return failure == null ? status : status.withFailure(String.valueOf(failure.getMessage()));
+    }
+
+    @Override
+    public Optional<Problem> problemOf(Answer answer) {
+        return handle.join().problemOf(answer);
     }
 
     @Override

@@ -3,6 +3,7 @@ package dev.gyre.stream;
 import static dev.gyre.stream.WordFiles.counts;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
@@ -32,7 +33,7 @@ class ClusterFoldersTest {
         new ClusterScript(3, node -> files.counting(files.following("in"), "out-" + node))
                 .after(Duration.ofSeconds(6), cluster -> {
                     assertThat(cluster.status().phase()).isEqualTo("suspended");
-                    assertThat(cluster.notices()).contains("\"trees out\"", "out-n", "is not the folder to which node");
+                    assertThat(cluster.notices()).contains("\"trees out\"", JobProblem.JOB_FAILED.id(), "out-n");
                     assertThat(files.folder("out-n0").toFile().list()).containsExactly(".part-0.node");
                     cluster.restartAll(files.counting(files.following("in"), "out"));
                 })
@@ -51,7 +52,7 @@ class ClusterFoldersTest {
                 })
                 .after(Duration.ofSeconds(8), cluster -> {
                     assertThat(cluster.status().phase()).isEqualTo("suspended");
-                    assertThat(cluster.notices()).contains("is not the folder to which node");
+                    assertThat(cluster.notices()).contains(JobProblem.JOB_FAILED.id(), ".node");
                 })
                 .play();
     }
@@ -66,14 +67,14 @@ class ClusterFoldersTest {
         new ClusterScript(3, node -> files.counting(files.in(node.equals("n0") ? "in" : "empty"), "out"))
                 .after(Duration.ofSeconds(8), cluster -> {
                     assertThat(cluster.status().phase()).isEqualTo("running");
-                    assertThat(cluster.notices()).contains("source \"trees\" finds a.txt", "at node n0", "at node n1");
+                    assertThat(cluster.notices()).contains(JobProblem.INPUT_NOT_SHARED.id(), "a.txt", "n0", "n1");
                     assertThat(ClusterScript.NODES)
                             .allSatisfy(node ->
-                                    assertThat(cluster.status(node).notices()).containsExactly(cluster.notices()));
+                                    assertThat(cluster.status(node).findings()).hasSize(1).isEqualTo(cluster.status().findings()));
                 })
                 .after(Duration.ofSeconds(90), cluster -> {
                     assertThat(cluster.status().phase()).isEqualTo("suspended");
-                    assertThat(cluster.notices()).contains("finds a.txt");
+                    assertThat(cluster.notices()).contains(JobProblem.JOB_FAILED.id(), "a.txt");
                     files.append("empty", "a.txt");
                     cluster.send(new JobControl.ResumeJob());
                 })
@@ -106,10 +107,10 @@ class ClusterFoldersTest {
                 .then(cluster -> cluster.send(onto(0)))
                 .then(cluster -> cluster.restart("n1", files.counting(files.following("empty"), "out")))
                 .then(cluster -> cluster.send(onto(1)))
-                .then(cluster -> assertThat(cluster.status("n1").notices())
+                .then(cluster -> assertThat(cluster.status("n1").findings())
                         .singleElement()
                         .asString()
-                        .contains("finds none of its files, such as a.txt", "at node n1"))
+                        .contains(JobProblem.INPUT_NOT_SHARED.id(), "a.txt", "n1"))
                 .play();
     }
 }

@@ -4,6 +4,7 @@ import static dev.gyre.stream.WordFiles.counts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.node.JobControl;
@@ -50,7 +51,7 @@ class ClusterProgramsTest {
                 })
                 .then(cluster -> {
                     assertThat(cluster.status().workers()).containsExactly("n0", "n1");
-                    assertThat(cluster.notices()).contains("node n2 gets no work", "operator 1 is source \"other\"");
+                    assertThat(cluster.notices()).contains(JobProblem.PROGRAM_DIFFERS.id(), "n2", "operator 1 is source \"other\"");
                     cluster.send(new JobControl.Rescale(3));
                     files.append("in", "a");
                 })
@@ -105,7 +106,7 @@ class ClusterProgramsTest {
                     var status = cluster.status("n0");
                     assertThat(status.phase()).isEqualTo("starting");
                     assertThat(status.generation()).isZero();
-                    assertThat(status.notices()).singleElement().asString().contains("is catching up");
+                    assertThat(status.findings()).singleElement().asString().contains(JobProblem.JOB_STATE_UNKNOWN.id());
                     cluster.restart("n1", withKeyGroups(8));
                 })
                 .then(cluster -> assertThat(cluster.status("n0").phase()).isEqualTo("running"))
@@ -121,7 +122,7 @@ class ClusterProgramsTest {
                 .then(cluster -> cluster.send(new JobMessage.JobSavepoint(savepoint.toString())))
                 .after(Duration.ofSeconds(1), cluster -> cluster.restartAll(job.startingFrom(savepoint)))
                 .then(cluster -> {
-                    assertThat(cluster.notices()).contains("the savepoint in " + savepoint + " is not used");
+                    assertThat(cluster.notices()).contains(JobProblem.SAVEPOINT_IGNORED.id(), savepoint.toString());
                     Files.move(savepoint, moved);
                     cluster.restartAll(job.startingFrom(savepoint));
                     files.append("in", "a");
@@ -133,7 +134,7 @@ class ClusterProgramsTest {
         new ClusterScript(3, node -> trial.startingFrom(savepoint))
                 .then(cluster -> {
                     assertThat(cluster.status().generation()).isZero();
-                    assertThat(cluster.notices()).contains("the job cannot start", savepoint.toString());
+                    assertThat(cluster.notices()).contains(JobProblem.SAVEPOINT_MISSING.id(), savepoint.toString());
                     cluster.restartAll(trial.startingFrom(moved));
                 })
                 .then(cluster -> {

@@ -3,6 +3,7 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.Latency;
@@ -22,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * An operator's actions on a simulated cluster of three nodes. The steps run in virtual time, each after a pause, and
@@ -131,9 +133,11 @@ final class ClusterScript {
             return status(Objects.requireNonNull(any.leader(), "there is no leader"));
         }
 
-        /** Returns the leader's notices, one per line. */
+        /** Returns the leader's findings with their codes, one per line. */
         String notices() {
-            return String.join("\n", Objects.requireNonNull(status().notices()));
+            return Objects.requireNonNull(status().findings()).stream()
+                    .map(Problem::toString)
+                    .collect(Collectors.joining("\n"));
         }
 
         void stop(String node) {

@@ -8,6 +8,7 @@ import dev.gyre.core.host.LocalClient;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSettings;
 import dev.gyre.raft.RaftGroups;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -70,9 +72,8 @@ class ClusterSnapshotsTest {
                 .orThrow();
     }
 
-    private static boolean hasNotice(JobControl.JobStatusOk status, String text) {
-        var notices = status.notices();
-        return notices != null && notices.stream().anyMatch(notice -> notice.contains(text));
+    private static boolean areSnapshotsFailing(JobControl.JobStatusOk status) {
+        return Objects.requireNonNull(status.findings()).stream().anyMatch(one -> one.is(JobProblem.SNAPSHOTS_FAILING));
     }
 
     private List<String> objects(Path shared) throws IOException {
@@ -86,10 +87,10 @@ class ClusterSnapshotsTest {
         var shared = folder.resolve("shared");
         try (var host = start(id -> ClusterJob.Settings.workers(3).snapshotsIn(shared))) {
             var client = host.client(JobControl.class);
-            var told = await(client, status -> hasNotice(status, "snapshots have been failing"));
-            assertThat(told.notices()).singleElement().asString().contains("the folder " + shared + " does not exist");
+            var told = await(client, status -> areSnapshotsFailing(status));
+            assertThat(told.findings()).singleElement().asString().contains(shared.toString());
             Files.createDirectory(shared);
-            var works = await(client, status -> status.snapshot() != null && !hasNotice(status, "snapshot"));
+            var works = await(client, status -> status.snapshot() != null && !areSnapshotsFailing(status));
             long first = Optional.ofNullable(works.snapshot()).orElseThrow();
             await(client, status -> status.snapshot() != null && status.snapshot() > first + 3);
             assertThat(objects(shared)).isNotEmpty().hasSizeLessThan(3 * 4 + 3);
@@ -103,7 +104,7 @@ class ClusterSnapshotsTest {
         }
         try (var host = start(id -> ClusterJob.Settings.workers(3).snapshotsIn(folder.resolve(id)))) {
             var status =
-                    await(host.client(JobControl.class), now -> hasNotice(now, "different folders on different nodes"));
+                    await(host.client(JobControl.class), now -> areSnapshotsFailing(now));
             assertThat(status.snapshot()).isNull();
         }
     }
@@ -122,9 +123,9 @@ class ClusterSnapshotsTest {
                 settings.snapshotFolder(),
                 settings.restarts());
         try (var host = start(id -> small)) {
-            var status = await(host.client(JobControl.class), now -> hasNotice(now, "snapshots have been failing"));
+            var status = await(host.client(JobControl.class), now -> areSnapshotsFailing(now));
             assertThat(status.phase()).isEqualTo("running");
-            assertThat(status.notices())
+            assertThat(status.findings())
                     .singleElement()
                     .asString()
                     .contains("the limit of 60000", "ClusterJob.Settings.snapshotsIn");
@@ -146,7 +147,7 @@ class ClusterSnapshotsTest {
                 settings.restarts());
         try (var host = start(id -> two)) {
             var status = await(host.client(JobControl.class), now -> now.snapshot() != null && now.snapshot() > 12);
-            assertThat(status.notices()).isEmpty();
+            assertThat(status.findings()).isEmpty();
         }
     }
 }

@@ -5,6 +5,7 @@ import static dev.gyre.stream.WordFiles.counts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
@@ -46,10 +47,10 @@ class ElasticClusterTest {
                 .then(cluster -> cluster.start("n3", job, NODES))
                 .then(cluster -> {
                     assertThat(cluster.status().alive()).isEqualTo(NODES);
-                    assertThat(cluster.status("n3").notices())
+                    assertThat(cluster.status("n3").findings())
                             .singleElement()
                             .asString()
-                            .contains("add_node");
+                            .contains(JobProblem.JOB_STATE_UNKNOWN.id());
                     cluster.send("n0", new AddNode("n3"));
                 })
                 .then(cluster -> cluster.send(new JobControl.Rescale(4)))
@@ -147,7 +148,7 @@ class ElasticClusterTest {
                 .then(cluster -> cluster.shutDown("n2"))
                 .then(cluster -> {
                     assertThat(cluster.status().workers()).containsExactly("n0", "n1");
-                    assertThat(cluster.notices()).contains("only 2 of the desired 3 workers are available");
+                    assertThat(cluster.notices()).contains(JobProblem.TOO_FEW_WORKERS.id(), "2", "3");
                     cluster.restart("n2", job);
                     files.append("in", "a");
                 })
@@ -229,7 +230,7 @@ class ElasticClusterTest {
         script(4)
                 .then(cluster -> {
                     assertThat(cluster.status().phase()).isEqualTo("starting");
-                    assertThat(cluster.notices()).contains("only 3 of the desired 4 workers");
+                    assertThat(cluster.notices()).contains(JobProblem.TOO_FEW_WORKERS.id(), "3", "4");
                 })
                 .play();
     }
@@ -243,7 +244,7 @@ class ElasticClusterTest {
                     assertThat(status.quorum()).isFalse();
                     assertThat(status.phase()).isEqualTo("starting");
                     assertThat(status.alive()).containsExactly("n0");
-                    assertThat(status.notices()).singleElement().asString().contains("majority of the voters");
+                    assertThat(status.findings()).singleElement().asString().contains(JobProblem.JOB_LEADER_UNREACHABLE.id());
                 })
                 .play();
     }

@@ -8,6 +8,7 @@ import dev.gyre.core.host.LocalClient;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSettings;
 import dev.gyre.raft.RaftGroups;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.node.JobControl;
@@ -59,11 +60,11 @@ class FailingClusterJobTest {
             host.startAll(Nothing.class, factory);
             var client = host.client(JobControl.class);
             var stopped = awaitPhase(client, "suspended");
-            assertThat(stopped.notices())
+            assertThat(stopped.findings())
                     .singleElement()
                     .asString()
                     .contains(
-                            "\"map\" has failed 2 times",
+                            JobProblem.JOB_FAILED.id(), "\"map\" has failed 2 times",
                             "at record \"three\"",
                             "NumberFormatException",
                             "resume the job");

@@ -215,7 +215,7 @@ final class KillRun implements Scenario<JobMessage> {
         private void ask(Request request, int node, Consumer<Answer> then) {
             client.call(run.nodeIds().get(node), new JobMessage.Asked(request), PATIENCE)
                     .whenDone(outcome -> {
-                        if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(var told))
+                        if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(var told, var problem))
                                 && !(told instanceof Answer.Elsewhere)) {
                             then.accept(told);
                         } else {
@@ -292,7 +292,7 @@ final class KillRun implements Scenario<JobMessage> {
                             .whenDone(outcome -> {
                                 if (outcome
                                                 instanceof
-                                                Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing))
+                                                Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing, var problem))
                                         && standing.phase() == JobPhase.COMPLETE) {
                                     complete.add(node);
                                 }

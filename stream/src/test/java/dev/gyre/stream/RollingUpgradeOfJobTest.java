@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.ProgramStatus;
 import dev.gyre.testsupport.Slow;
@@ -79,7 +80,7 @@ class RollingUpgradeOfJobTest {
                     assertThat(cluster.status().programs())
                             .extracting(ProgramStatus::state)
                             .containsExactly("current", "refused");
-                    assertThat(cluster.notices()).contains("node n1 gets no work", "is refused", "\"trees");
+                    assertThat(cluster.notices()).contains("n1", JobProblem.PROGRAM_REFUSED.id(), "\"trees");
                     assertThat(cluster.status().generation()).isEqualTo(1);
                     cluster.stop("n0");
                 })
@@ -111,7 +112,7 @@ class RollingUpgradeOfJobTest {
                 .then(cluster -> {
                     assertThat(cluster.status().workers()).containsExactly("n0");
                     assertThat(cluster.status().generation()).isEqualTo(3);
-                    assertThat(cluster.notices()).contains("is refused", "has no table");
+                    assertThat(cluster.notices()).contains(JobProblem.PROGRAM_REFUSED.id(), "has no table");
                     assertThat(files.committed("out")).isEqualTo(counts(1, 2));
                 })
                 .play();

@@ -2,7 +2,8 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.stream.control.Answer;
+import dev.gyre.core.Problem;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.io.Sinks;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,15 +41,11 @@ class SnapshotFolderLostTest {
                 return failure.get() != null;
             });
             assertThat(failure.get())
-                    .hasMessageContaining("snapshots have been failing")
+                    .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining(snapshots + " does not exist");
-            assertThat(running.status().get())
-                    .isInstanceOfSatisfying(
-                            Answer.Standing.class,
-                            standing -> assertThat(standing.notices())
-                                    .singleElement()
-                                    .asString()
-                                    .contains("snapshots have been failing"));
+            assertThat(running.fetchStatus().join().orThrow().findings())
+                    .map(Problem::code)
+                    .containsExactly(JobProblem.SNAPSHOTS_FAILING.id());
             Files.createDirectory(snapshots);
             assertThat(running.await(Duration.ofSeconds(60))).isTrue();
             assertThat(running.failure()).isEmpty();

@@ -62,8 +62,8 @@ function showFailures(failures) {
   if (list.dataset.shown === shown) return; // an entry that the user has opened stays open
   list.dataset.shown = shown;
   list.replaceChildren(
-    ...failures.map(({ epochMillis, generation, node, reason, stackTrace }) => {
-      const text = [create("small", "", `${clock(epochMillis)}, generation ${generation}${node ? ` at ${node}` : ""}`), " ", reason];
+    ...failures.map(({ epochMillis, generation, node, reason, stackTrace, problem }) => {
+      const text = [create("small", "", `${clock(epochMillis)}, generation ${generation}${node ? ` at ${node}` : ""}`), " ", problem ? `${reason} [${problem}]` : reason];
       return stackTrace
         ? create("details", "", create("summary", "", ...text), create("pre", "", stackTrace))
         : create("p", "", ...text);
@@ -185,5 +185,5 @@ export async function showJob() {
   showInput(status.sources, metrics.partitions, diagnosis.partitions);
   showSnapshots(diagnosis.snapshots);
   element("job").hidden = false;
-  return { title: metrics.job, notices: status.notices, ...describe(status, metrics, diagnosis) };
+  return { title: metrics.job, notices: status.findings.map(({ code, text }) => `${text} [${code}]`), ...describe(status, metrics, diagnosis) };
 }

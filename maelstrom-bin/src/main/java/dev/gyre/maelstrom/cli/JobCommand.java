@@ -13,6 +13,7 @@ import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.http.JobClient;
+import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.NodeHandle;
 import dev.gyre.stream.node.StatusRecord;
 import dev.gyre.stream.query.QueryMessage;
@@ -546,16 +547,19 @@ public final class JobCommand {
     }
 
     private int change(JobRoute route) {
-        return print(request(client(), route), reply -> switch (Replies.answer(reply)
-                .orThrow()) {
+        return print(request(client(), route), reply -> report(Replies.answer(reply).orThrow()));
+    }
+
+    private int report(JobMessage.Answered answered) {
+        return switch (answered.answer()) {
             case Answer.Done done -> {
                 console.print("done: " + done.detail());
                 yield DONE;
             }
-            case Answer.Refused refused -> failed("refused: " + refused.reason());
-            case Answer.Failed failed -> failed("failed: " + failed.reason());
+            case Answer.Refused refused -> failed("refused: " + answered.reason().orElseThrow());
+            case Answer.Failed failed -> failed("failed: " + answered.reason().orElseThrow());
             default -> failed("the request has not been decided yet and may still be carried out; see job status");
-        });
+        };
     }
 
     private int table(StatusRecord status) {
@@ -570,7 +574,7 @@ public final class JobCommand {
         line("generation", String.valueOf(status.generation()));
         line("version", String.valueOf(status.version()));
         status.sources().forEach(source -> line("source", source.toString()));
-        status.notices().forEach(notice -> line("notice", notice));
+        status.findings().forEach(finding -> line("notice", finding.toString()));
         status.desiredWorkers().ifPresent(desired -> {
             line("on nodes", words(status.workerNodes()));
             line("desired", String.valueOf(desired));

@@ -8,6 +8,7 @@ import dev.gyre.examples.streamcount.StreamCountNode.Msg;
 import dev.gyre.net.NetClient;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.testsupport.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -72,7 +73,7 @@ class ClusterJobCommandTest {
             assertThat(job("savepoint " + folder.resolve("a&b"))).as(this::out).isZero();
             assertThat(folder.resolve("a&b/savepoint.json")).exists();
             assertThat(job("savepoint " + folder)).isOne();
-            assertThat(out()).isEqualTo("job: refused: " + folder + " exists already: name a new folder\n");
+            assertThat(out()).contains(folder.toString(), JobProblem.SAVEPOINT_LOCATION_UNUSABLE.id());
             assertThat(job("rescale 2")).as(this::out).isZero();
             assertThat(job("rescale --onto 0,2")).as(this::out).isZero();
             assertThat(job("status --json")).isZero();

@@ -8,6 +8,7 @@ import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.ClusterJobs;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.TextFiles;
 import dev.gyre.testsupport.Slow;
@@ -121,7 +122,7 @@ class ElasticJobCommandTest {
         assertThat(job("add-node a")).isEqualTo("done: a is a member\n");
         assertThat(job("add-node z " + node("z").address())).isEqualTo("done: z is a member\n");
         await(() -> readiness("a").statusCode() == 200);
-        await(() -> readiness("z").body().contains("the node's program is refused"));
+        await(() -> readiness("z").body().contains(JobProblem.PROGRAM_REFUSED.id()));
         await(() -> job("nodes")
                 .equals("job-words: voters a m z; spares none\nsnapshots-words: voters a m z; spares none\n"));
 
@@ -134,7 +135,7 @@ class ElasticJobCommandTest {
         await(() -> job("remove-node a").startsWith("done"));
         await(() -> readiness("m").statusCode() == 200);
         stop("z");
-        await(() -> readiness("m").body().contains("the node knows no leader"));
-        assertThat(job("status")).contains("phase       starting\n", "majority of the voters");
+        await(() -> readiness("m").body().contains(JobProblem.JOB_LEADER_UNREACHABLE.id()));
+        assertThat(job("status")).contains("phase       starting\n", JobProblem.JOB_LEADER_UNREACHABLE.id());
     }
 }

@@ -127,12 +127,12 @@ class JobCommandTest {
     @Test
     void jobIsSuspendedAndResumed() {
         assertThat(job("resume")).isOne();
-        assertOneLine("job: refused: the job is neither suspended nor complete");
+        assertThat(err()).hasLineCount(1).startsWith("job: refused: ").endsWith("[job-not-stopped]\n");
         assertThat(job("suspend")).isZero();
         assertThat(job("status")).isZero();
         assertThat(out()).startsWith("phase       suspended\n");
         assertThat(job("rescale 2")).isOne();
-        assertOneLine("job: refused: the job is suspended: resume it first");
+        assertThat(err()).hasLineCount(1).endsWith("[job-suspended]\n");
         assertThat(job("resume")).isZero();
         assertThat(out()).startsWith("done: ");
     }

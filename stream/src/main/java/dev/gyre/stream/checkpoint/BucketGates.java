@@ -1,9 +1,11 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.EntryGate;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.control.Savepoint;
@@ -111,8 +113,15 @@ final class BucketGates implements EntryGate {
 
     @Override
     public Optional<String> notice() {
-        var silence = silence();
-        return lastUsed.flatMap(PointerGate::trouble).or(() -> silence);
+        return finding().map(Problem::text);
+    }
+
+    @Override
+    public Optional<Problem> finding() {
+        var silence = silence().map(JobProblem.SNAPSHOT_BUCKET_SILENT::problem);
+        return lastUsed.flatMap(PointerGate::trouble)
+                .map(JobProblem.SNAPSHOT_POINTER_BLOCKED::problem)
+                .or(() -> silence);
     }
 
     private Optional<String> silence() {

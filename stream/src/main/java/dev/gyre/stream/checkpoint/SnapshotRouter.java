@@ -3,6 +3,7 @@ package dev.gyre.stream.checkpoint;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.PermanentFailure;
@@ -10,6 +11,7 @@ import dev.gyre.stream.control.ClusterIdentity;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.EntryGate;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.snapshot.BucketSnapshots;
 import dev.gyre.stream.snapshot.FallbackReader;
@@ -94,8 +96,8 @@ public final class SnapshotRouter implements SnapshotStore {
     }
 
     /** Returns a notice if this node has failed to read the last snapshot, and the job has not committed one since. */
-    public Optional<String> notice() {
-        return readFailure.map(why -> "node " + node.nodeId() + " has failed to read the last snapshot: " + why);
+    public Optional<Problem> notice() {
+        return readFailure.map(why -> JobProblem.SNAPSHOT_UNREADABLE.problem("node " + node.nodeId() + " has failed to read the last snapshot: " + why));
     }
 
     /**

@@ -7,7 +7,8 @@ import java.util.Optional;
 /**
  * The result of a request to a running job. A status query is answered with {@link Standing}, and any other request
  * with {@link Done} if it succeeded. {@link Refused} and {@link Failed} mean that it definitely did not succeed, and
- * {@link Elsewhere} that the outcome is unknown.
+ * {@link Elsewhere} that the outcome is unknown. {@link dev.gyre.stream.handle.JobHandle#problemOf} returns the code of
+ * a refusal or a failure.
  */
 public sealed interface Answer {
     /** Returns the id of the request that this answers. */
@@ -22,7 +23,7 @@ public sealed interface Answer {
     record Done(String request, String detail) implements Answer {}
 
     /**
-     * The operation was started but aborted. To retry, make a new request with another id.
+     * The operation was started but not completed. To retry, make a new request with another id.
      *
      * @param request the id of the request
      * @param reason why the operation was aborted

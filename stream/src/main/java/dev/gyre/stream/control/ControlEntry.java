@@ -306,7 +306,7 @@ public sealed interface ControlEntry {
      *
      * @param request the id of the request
      * @param isDone true if the request is already satisfied, and false if it is refused
-     * @param detail the explanation for the user
+     * @param detail the explanation for the user, in the form of {@link RequestState#detail}
      * @hidden
      */
     @Internal

@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -183,15 +184,15 @@ final class ControlEntryPlanner {
     }
 
     /** Returns a notice if the job has failed permanently, a rescale is slow, or workers see different input. */
-    Optional<String> notice(long nowNanos) {
+    Optional<Problem> notice(long nowNanos) {
         if (coldStart.isTogether() && heard.end().isPresent()) {
-            return heard.end().map(WorkerReports.End::toString);
+            return heard.end().map(WorkerReports.End::problem);
         }
         return state.operation()
                 .filter(one -> one instanceof Operation.Rescaling && hasLasted(settings.rescaleTimeout(), nowNanos))
-                .map(one -> "a rescale takes longer than " + settings.rescaleTimeout() + ": " + one.describe())
-                .or(() -> heard.inputDispute(InputViews.NOTICE_AFTER, nowNanos))
-                .or(gate::notice);
+                .map(one -> JobProblem.RESCALE_SLOW.problem("a rescale takes longer than " + settings.rescaleTimeout() + ": " + one.describe()))
+                .or(() -> heard.inputDispute(InputViews.NOTICE_AFTER, nowNanos).map(JobProblem.INPUT_NOT_SHARED::problem))
+                .or(gate::finding);
     }
 
     /** Returns whether the current operation, or the absence of one, has lasted longer than {@code time}. */

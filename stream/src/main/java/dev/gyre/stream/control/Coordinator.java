@@ -1,6 +1,7 @@
 package dev.gyre.stream.control;
 
 import dev.gyre.core.Internal;
+import dev.gyre.core.Problem;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -45,7 +46,7 @@ public final class Coordinator {
     private boolean isSolicitingNow;
     private long solicitedNanos;
     private long steppedNanos;
-    private Optional<String> notice = Optional.empty();
+    private Optional<Problem> notice = Optional.empty();
 
     /**
      * Creates the coordinator of a node in a cluster. It starts as a follower.
@@ -201,11 +202,43 @@ public final class Coordinator {
 
     /** Returns the notice about a condition that only the leader can observe, such as a slow rescale. */
     public Optional<String> notice() {
+        return notice.map(Problem::text);
+    }
+
+    /**
+     * Returns the {@link #notice} with its code.
+     *
+     * @since 0.4.0
+     */
+    public Optional<Problem> finding() {
         return notice;
+    }
+
+    /**
+     * Returns the problems that the replicated state or the leader knows.
+     *
+     * @since 0.4.0
+     */
+    public List<Problem> findings() {
+        return Stream.of(
+                        state.stoppedBy().map(Coordinator::stopped),
+                        state.snapshotNotice().map(JobProblem.SNAPSHOTS_FAILING::problem),
+                        notice)
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Takes over the leader's {@link #notice}, so that the status of every node has it. */
     public void showNotice(Optional<String> ofLeader) {
+        showFinding(ofLeader.map(Problem::unclassified));
+    }
+
+    /**
+     * Takes over the leader's {@link #finding}.
+     *
+     * @since 0.4.0
+     */
+    public void showFinding(Optional<Problem> ofLeader) {
         if (!isLeading) {
             notice = ofLeader;
         }
@@ -268,14 +301,12 @@ public final class Coordinator {
                 state.alive(),
                 state.operation().map(Operation::describe),
                 state.lastCommitted().map(CommittedSnapshot::snapshot),
-                Stream.of(state.stoppedBy().map(Coordinator::stopped), state.snapshotNotice(), notice)
-                        .flatMap(Optional::stream)
-                        .toList());
+                findings().stream().map(Problem::text).toList());
     }
 
-    private static String stopped(String reason) {
+    private static Problem stopped(String reason) {
         var clause = reason.endsWith(".") ? reason.substring(0, reason.length() - 1) : reason;
-        return "the job is suspended, as it would fail again: " + clause + "; fix the cause, and resume the job";
+        return JobProblem.JOB_FAILED.problem("the job is suspended, as it would fail again: " + clause + "; fix the cause, and resume the job");
     }
 
     private ControlOutput react(List<Answer> answers, boolean mayRead, long nowNanos) {
@@ -290,7 +321,7 @@ public final class Coordinator {
         coldStart.begin(nowNanos);
         reports.follow();
         answers.addAll(requests.settle());
-        requests.refuseAll(reports.end().filter(end -> coldStart.isTogether()).map(Object::toString));
+        requests.refuseAll(reports.end().filter(end -> coldStart.isTogether()).map(WorkerReports.End::problem));
         Optional<ControlEntry> propose = isProposing ? Optional.empty() : planner.next(nowNanos);
         isProposing |= propose.isPresent();
         var before = notice;
@@ -298,7 +329,7 @@ public final class Coordinator {
         var notices = new ArrayList<String>();
         snapshotFailures.nextNotice(state).ifPresent(notices::add);
         if (!notice.equals(before)) {
-            notice.ifPresent(notices::add);
+            notice.map(Problem::toString).ifPresent(notices::add);
         }
         return new ControlOutput(propose, false, solicit(nowNanos), answers, List.copyOf(notices), planner.wakeAt());
     }

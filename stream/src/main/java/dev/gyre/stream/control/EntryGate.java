@@ -1,6 +1,7 @@
 package dev.gyre.stream.control;
 
 import dev.gyre.core.Internal;
+import dev.gyre.core.Problem;
 import java.util.Optional;
 
 /**
@@ -31,5 +32,14 @@ public interface EntryGate {
     /** Returns why entries are waiting, if that is worth a notice in the job's status. */
     default Optional<String> notice() {
         return Optional.empty();
+    }
+
+    /**
+     * Returns the {@link #notice} with its code.
+     *
+     * @since 0.4.0
+     */
+    default Optional<Problem> finding() {
+        return notice().map(Problem::unclassified);
     }
 }

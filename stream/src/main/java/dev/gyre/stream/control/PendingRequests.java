@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Problem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,7 +27,7 @@ final class PendingRequests {
     /** Requests beyond the limit, which wait for their refusal to be committed. */
     private final SequencedMap<String, Request> surplus = new LinkedHashMap<>();
 
-    private Optional<String> permanentFailure = Optional.empty();
+    private Optional<Problem> permanentFailure = Optional.empty();
 
     PendingRequests(ControlState state, WorkerPool pool) {
         this.state = state;
@@ -48,7 +49,7 @@ final class PendingRequests {
     }
 
     /** Sets the permanent failure for which all requests are refused, or clears it. */
-    void refuseAll(Optional<String> why) {
+    void refuseAll(Optional<Problem> why) {
         permanentFailure = why;
     }
 
@@ -90,7 +91,7 @@ final class PendingRequests {
                 .or(() -> surplus.values().stream()
                         .filter(this::isOpen)
                         .findFirst()
-                        .map(request -> refused(request, MAX_WAITING + " requests are waiting already")));
+                        .map(request -> refused(request, JobProblem.JOB_QUEUE_FULL.problem(MAX_WAITING + " requests are waiting already"))));
     }
 
     private boolean isEmpty() {
@@ -101,8 +102,8 @@ final class PendingRequests {
         return state.request(request.id()).isEmpty();
     }
 
-    private static ControlEntry refused(Request request, String reason) {
-        return new ControlEntry.Settle(request.id(), false, reason);
+    private static ControlEntry refused(Request request, Problem reason) {
+        return new ControlEntry.Settle(request.id(), false, RequestState.detailOf(reason));
     }
 
     private Optional<ControlEntry> settled(Request request) {
@@ -129,40 +130,46 @@ final class PendingRequests {
         return request instanceof Request.RescaleTo || request instanceof Request.RescaleOnto;
     }
 
-    private Optional<String> refusal(Request request) {
+    private Optional<Problem> refusal(Request request) {
         if (permanentFailure.isPresent()) {
             return permanentFailure;
         }
         boolean isSuspended = state.phase() == JobPhase.SUSPENDED;
         boolean isComplete = state.phase() == JobPhase.COMPLETE;
         if (isComplete && !(request instanceof Request.Resume)) {
-            return Optional.of("the job is complete");
+            return Optional.of(JobProblem.JOB_COMPLETE.problem("the job is complete"));
         }
         return switch (request) {
             case Request.Resume resume ->
-                refuseIf(!isSuspended && !isComplete, "the job is neither suspended nor complete");
+                refuseIf(!isSuspended && !isComplete, JobProblem.JOB_NOT_STOPPED.problem("the job is neither suspended nor complete"));
             case Request.Suspend suspend -> Optional.empty();
             case Request.CancelRescale cancel ->
-                refuseIf(!(state.operation().orElse(null) instanceof Operation.Rescaling), "no rescale is under way");
-            case Request.SnapshotNow now -> refuseIf(isSuspended, "the job is suspended, with a snapshot");
+                refuseIf(!(state.operation().orElse(null) instanceof Operation.Rescaling), JobProblem.NO_RESCALE_IN_PROGRESS.problem("no rescale is under way"));
+            case Request.SnapshotNow now -> refuseIf(isSuspended, JobProblem.JOB_SUSPENDED.problem("the job is suspended, with a snapshot"));
             case Request.RescaleTo(var id, var workers) ->
-                count(workers).or(() -> refuseIf(isSuspended, "the job is suspended: resume it first"));
+                count(workers).or(() -> refuseIf(isSuspended, JobProblem.JOB_SUSPENDED.problem("the job is suspended: resume it first")));
             case Request.RescaleOnto(var id, var workers) ->
-                state.whyNotOn(workers).or(() -> refuseIf(isSuspended, "the job is suspended: resume it first"));
+                whyNotOn(workers).or(() -> refuseIf(isSuspended, JobProblem.JOB_SUSPENDED.problem("the job is suspended: resume it first")));
             case Request.Status status -> Optional.empty();
         };
     }
 
-    private static Optional<String> refuseIf(boolean condition, String reason) {
+    private static Optional<Problem> refuseIf(boolean condition, Problem reason) {
         return condition ? Optional.of(reason) : Optional.empty();
     }
 
-    private Optional<String> count(int workers) {
+    private Optional<Problem> whyNotOn(List<Integer> workers) {
+        boolean isPossibleCount = !workers.isEmpty() && workers.size() <= state.groups();
+        var code = isPossibleCount ? JobProblem.WORKER_UNAVAILABLE : JobProblem.INVALID_WORKER_COUNT;
+        return state.whyNotOn(workers).map(code::problem);
+    }
+
+    private Optional<Problem> count(int workers) {
         if (workers < 1) {
-            return Optional.of("a job needs at least 1 worker, and cannot run on " + workers);
+            return Optional.of(JobProblem.INVALID_WORKER_COUNT.problem("a job needs at least 1 worker, and cannot run on " + workers));
         }
         if (workers > state.groups()) {
-            return Optional.of("a job runs on 1 to " + state.groups() + " workers, not on " + workers);
+            return Optional.of(JobProblem.INVALID_WORKER_COUNT.problem("a job runs on 1 to " + state.groups() + " workers, not on " + workers));
         }
         int available = pool.available().size();
         if (workers <= available) {
@@ -173,7 +180,7 @@ final class PendingRequests {
         state.excluded()
                 .forEach((worker, difference) ->
                         reason.append("; worker " + worker + " runs another program: " + difference));
-        return Optional.of(reason.toString());
+        return Optional.of(JobProblem.TOO_FEW_WORKERS.problem(reason.toString()));
     }
 
     /** Returns the target workers of a rescale. For a number, current workers are preferred to spare ones. */

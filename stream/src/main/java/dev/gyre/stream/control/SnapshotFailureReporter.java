@@ -31,7 +31,7 @@ final class SnapshotFailureReporter {
         }
         var reason = NUMBERS.matcher(trouble.get().reason()).replaceAll("#");
         return logged.size() < REASONS_MAX && logged.add(reason)
-                ? Optional.of(trouble.get().notice(state))
+                ? Optional.of(JobProblem.SNAPSHOTS_FAILING.problem(trouble.get().notice(state)).toString())
                 : Optional.empty();
     }
 }

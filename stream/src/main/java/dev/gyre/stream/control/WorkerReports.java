@@ -1,5 +1,6 @@
 package dev.gyre.stream.control;
 
+import dev.gyre.core.Problem;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -308,9 +309,8 @@ final class WorkerReports {
      * @param worker the worker that failed
      */
     record End(int worker, String reason) {
-        @Override
-        public String toString() {
-            return "the job has ended, as it would fail again at worker " + worker + ": " + reason;
+        Problem problem() {
+            return JobProblem.JOB_FAILED.problem("the job has ended, as it would fail again at worker " + worker + ": " + reason);
         }
     }
 

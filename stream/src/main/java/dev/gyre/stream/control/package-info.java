@@ -4,6 +4,7 @@
  * <ul>
  *   <li>{@link Answer}, the result of a request such as a rescale, a snapshot or a status query;
  *   <li>{@link Answer.Standing} and {@link JobPhase}, which describe the status of a job;
+ *   <li>{@link JobProblem}, the codes of its problems and refusals;
  *   <li>{@link Savepoint}, which describes the savepoint from which a job starts.
  * </ul>
  *

@@ -1,6 +1,7 @@
 package dev.gyre.stream.handle;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.query.Query;
@@ -8,6 +9,7 @@ import dev.gyre.stream.query.QueryResult;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -167,4 +169,21 @@ public interface JobHandle {
      * @return a future of the result, or of a failed outcome with one of the errors that {@link Query} lists
      */
     <T> CompletableFuture<Outcome<QueryResult<T>>> query(Query<T> query);
+
+    /**
+     * Returns why a request was refused or has failed, with a code by which a program can decide, such as
+     * {@link dev.gyre.stream.control.JobProblem#SAVEPOINT_IN_PROGRESS}. This sends no request.
+     *
+     * @param answer one of the last thousand answers of this handle. The problem of any other may be
+     *     {@linkplain Problem#UNCLASSIFIED unclassified}, as may one from a node of a release before 0.4.0
+     * @return the problem of an {@link Answer.Refused} or {@link Answer.Failed}, and nothing for other answers
+     * @since 0.4.0
+     */
+    default Optional<Problem> problemOf(Answer answer) {
+        return switch (answer) {
+            case Answer.Refused refused -> Optional.of(Problem.unclassified(refused.reason()));
+            case Answer.Failed failed -> Optional.of(Problem.unclassified(failed.reason()));
+            default -> Optional.empty();
+        };
+    }
 }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.handle;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.SourceStatus;
 import java.util.List;
@@ -22,6 +23,18 @@ public interface JobStatus {
 
     /** Returns the conditions that need attention, such as failing snapshots or dropped records, as text for people. */
     List<String> notices();
+
+    /**
+     * Returns the {@link #notices} with their codes, which are mostly those of
+     * {@link dev.gyre.stream.control.JobProblem} and {@link dev.gyre.stream.api.OperatorProblem}. A finding disappears
+     * when its cause does, unless it counts records. Those of a release before 0.4.0 are
+     * {@linkplain Problem#UNCLASSIFIED unclassified}.
+     *
+     * @since 0.4.0
+     */
+    default List<Problem> findings() {
+        return notices().stream().map(Problem::unclassified).toList();
+    }
 
     /** Returns the nodes that run the job, which are none while it is suspended. */
     List<String> workerNodes();

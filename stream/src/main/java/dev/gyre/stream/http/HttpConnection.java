@@ -9,6 +9,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.stream.routes.Connection;
+import dev.gyre.stream.routes.EarlierNodes;
 import dev.gyre.stream.routes.JobRoute;
 import dev.gyre.stream.routes.JobRoutes;
 import dev.gyre.stream.routes.Replies;
@@ -65,18 +66,9 @@ final class HttpConnection implements Connection {
     @Override
     public CompletableFuture<Outcome<RouteReply>> request(JobRoute route, Duration timeout) {
         return exchange(route.method(), JobRoutes.PREFIX + route.target(), "", timeout)
-                .thenCompose(outcome -> outcome instanceof Outcome.Ok<RouteReply>(var reply) && lacksPrefix(reply)
+                .thenCompose(outcome -> outcome instanceof Outcome.Ok<RouteReply>(var reply) && EarlierNodes.lacksPrefix(reply)
                         ? exchange(route.method(), withoutJob(route).target(), "", timeout)
                         : completedFuture(outcome));
-    }
-
-    /** Returns whether the server is a {@code JobServer} of release 0.2.0. */
-    private static boolean lacksPrefix(RouteReply reply) {
-        return reply.status() == RouteReply.NOT_FOUND
-                && Replies.parse(reply.body())
-                        .path("reason")
-                        .asText()
-                        .startsWith("no endpoint at \"" + JobRoutes.PREFIX + "/");
     }
 
     private static JobRoute withoutJob(JobRoute route) {

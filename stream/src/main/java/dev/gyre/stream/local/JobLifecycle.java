@@ -1,10 +1,12 @@
 package dev.gyre.stream.local;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.metrics.JobMetrics;
@@ -255,6 +257,14 @@ public final class JobLifecycle {
     }
 
     private final class LeaderWatcher extends WorkerWatcher {
+        @Override
+        public Optional<Problem> recentFailure() {
+            return Optional.ofNullable(workerFailure)
+                    .filter(failure -> !hasFailed)
+                    .map(failure -> JobProblem.WORKER_FAILED.problem(
+                            "a worker failed, and the job restarted from its last snapshot: " + failure));
+        }
+
         @Override
         public boolean mayBegin(Optional<CommittedSnapshot> own, Optional<Savepoint> adopted) {
             lastSnapshot = own;

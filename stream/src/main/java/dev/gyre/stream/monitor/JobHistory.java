@@ -1,8 +1,11 @@
 package dev.gyre.stream.monitor;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.control.CommittedSnapshot;
+import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.SnapshotPart;
 import dev.gyre.stream.metrics.Recommendation;
 import dev.gyre.stream.metrics.SnapshotMetrics;
@@ -40,7 +43,7 @@ final class JobHistory {
     }
 
     /** Takes note of a decision that has just been made, as opposed to one that is replayed from the log. */
-    void decided(Decision decision, long nowNanos) {
+    void decided(ControlEntry entry, Decision decision, long nowNanos) {
         switch (decision) {
             case Decision.Resumed resumed -> isStartPlanned = true;
             case Decision.GenerationStarted started -> {
@@ -57,9 +60,9 @@ final class JobHistory {
                 ended(snapshot, nowNanos, Optional.empty(), Optional.of(reason));
             }
             case Decision.GenerationBroken(var generation, var reason)
-            when !isStartPlanned -> failed(generation, reason);
+            when !isStartPlanned -> failed(generation, causeOf(entry).problem(reason));
             case Decision.RescaleAborted rescale ->
-                failed(rescale.generation(), "a rescale was aborted: " + rescale.reason());
+                failed(rescale.generation(), JobProblem.RESCALE_ABORTED.problem("a rescale was aborted: " + rescale.reason()));
             case Decision.SnapshotCommitted snapshot -> {
                 committed++;
                 isStartPlanned = isSnapshotForUpgrade;
@@ -80,8 +83,17 @@ final class JobHistory {
         events.add(new SnapshotEvent(epochMillis(), snapshot, duration, bytes, abortedBecause));
     }
 
-    private void failed(long generation, String reason) {
-        events.add(new Failure(epochMillis(), generation, Optional.empty(), reason, Optional.empty()));
+    /** Returns the code of an entry that has broken a generation. */
+    private static JobProblem causeOf(ControlEntry entry) {
+        return switch (entry) {
+            case ControlEntry.AbortRescale abort -> JobProblem.RESCALE_ABORTED;
+            case ControlEntry.RevertUpgrade revert -> JobProblem.PROGRAM_REFUSED;
+            default -> JobProblem.WORKER_LOST;
+        };
+    }
+
+    private void failed(long generation, Problem reason) {
+        events.add(new Failure(epochMillis(), generation, Optional.empty(), reason.text(), Optional.empty(), Optional.of(reason.code())));
     }
 
     private long epochMillis() {

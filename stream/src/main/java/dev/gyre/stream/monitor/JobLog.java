@@ -1,8 +1,10 @@
 package dev.gyre.stream.monitor;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.ProgramVerdict;
 import java.util.List;
 import java.util.function.Supplier;
@@ -20,7 +22,7 @@ public final class JobLog {
     /** Whether all nodes are threads of one process, whose caller learns about the job from its methods. */
     private final boolean isLocal;
 
-    private List<String> loggedExclusions = List.of();
+    private List<Problem> loggedExclusions = List.of();
 
     public JobLog(Logger log, String node, Supplier<List<String>> nodes, ControlState state, boolean isLocal) {
         this.log = log;
@@ -41,7 +43,7 @@ public final class JobLog {
             }
             case Decision.WorkerRegistered registered -> logExclusions();
             case Decision.WorkerGone gone -> {
-                write(Level.WARN, "node " + name(gone.worker()) + " is lost: it has stopped sending heartbeats");
+                write(Level.WARN, JobProblem.WORKER_LOST.problem("node " + name(gone.worker()) + " is lost: it has stopped sending heartbeats"));
                 logExclusions();
             }
             case Decision.GenerationBroken(var generation, var reason) ->
@@ -61,11 +63,11 @@ public final class JobLog {
                                 + names(begun.rescale().to().workers()));
             case Decision.RescaleCommitted committed ->
                 write(Level.INFO, "rescaled to " + names(committed.assignment().workers()));
-            case Decision.RescaleAborted aborted -> write(Level.WARN, "the rescale is aborted: " + aborted.reason());
+            case Decision.RescaleAborted aborted -> write(Level.WARN, JobProblem.RESCALE_ABORTED.problem("the rescale is aborted: " + aborted.reason()));
             case Decision.Suspended suspended ->
                 state.stoppedBy()
                         .ifPresentOrElse(
-                                reason -> write(Level.ERROR, "the job is suspended: " + reason),
+                                reason -> write(Level.ERROR, JobProblem.JOB_FAILED.problem("the job is suspended: " + reason)),
                                 () -> write(Level.INFO, "the job is suspended at snapshot " + suspended.snapshot()));
             case Decision.Completed completed -> write(Level.INFO, "the job is complete");
             default -> {}
@@ -73,21 +75,20 @@ public final class JobLog {
     }
 
     /** Returns a notice for each node that gets no work because it runs another program. */
-    public List<String> exclusions() {
+    public List<Problem> exclusions() {
         return isLocal
                 ? List.of()
                 : state.excluded().entrySet().stream()
-                        .map(excluded -> "node " + name(excluded.getKey()) + " gets no work, because it runs another"
-                                + " program: " + excluded.getValue()
-                                + ". " + advice(excluded.getKey()))
+                        .map(excluded -> exclusion(excluded.getKey(), excluded.getValue()))
                         .toList();
     }
 
-    private String advice(int worker) {
+    private Problem exclusion(int worker, String difference) {
+        var fact = "node " + name(worker) + " gets no work, because it runs another program: " + difference + ". ";
         return state.verdict(worker)
                 .flatMap(ProgramVerdict::refusal)
-                .map(reason -> "Restart it with the job's program, because its own is refused: " + reason)
-                .orElse("The job switches to that program when more than half of the nodes have it");
+                .map(reason -> JobProblem.PROGRAM_REFUSED.problem(fact + "Restart it with the job's program, because its own is refused: " + reason))
+                .orElse(JobProblem.PROGRAM_DIFFERS.problem(fact + "The job switches to that program when more than half of the nodes have it"));
     }
 
     private void logExclusions() {
@@ -96,8 +97,8 @@ public final class JobLog {
         loggedExclusions = exclusions;
     }
 
-    private void write(Level level, String line) {
-        log.atLevel(isLocal ? Level.DEBUG : level).log("{}: {}", node, line);
+    private void write(Level level, Object line) {
+        log.atLevel(isLocal ? Level.DEBUG : level).log("{}: {}", node, line.toString());
     }
 
     private List<String> names(List<Integer> workers) {

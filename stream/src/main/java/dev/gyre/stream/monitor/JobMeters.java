@@ -1,12 +1,14 @@
 package dev.gyre.stream.monitor;
 
 import dev.gyre.core.Monitoring;
+import dev.gyre.core.Problem;
 import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.metrics.OperatorMetrics;
 import dev.gyre.stream.metrics.PartitionMetrics;
 import dev.gyre.stream.monitor.MeterSet.Subject;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -24,9 +26,13 @@ public final class JobMeters {
         this.meters = new MeterSet(monitoring.withMeterLabel("job_name", job));
     }
 
-    /** Sets all meters to the values of {@code metrics}, and removes those for which it has none. */
-    public void update(JobMetrics metrics) {
+    /** Sets all meters to the given values, and removes those that have none. */
+    public void update(JobMetrics metrics, List<Problem> findings) {
         job(metrics);
+        for (var code : findings.stream().map(Problem::code).distinct().toList()) {
+            var of = new Subject(metrics.job(), "code", code);
+            meters.gauge("job_problem", "1 while the job's status has a finding with this code.", of, 1);
+        }
         metrics.sources().forEach(this::source);
         metrics.partitions().forEach(this::partition);
         metrics.operators().forEach(this::operator);
@@ -109,7 +115,7 @@ public final class JobMeters {
     }
 
     private void partition(PartitionMetrics partition) {
-        var of = new Subject(partition.source(), Optional.of(partition.partition()));
+        var of = new Subject(partition.source(), "partition", partition.partition());
         meters.counter("partition_records", "Records that the partition has emitted.", of, partition.records());
         gauge("partition_lag_records", "Records that have not been emitted yet.", of, partition.lagRecords(), 1);
         gauge("partition_lag_bytes", "Bytes that have not been emitted yet.", of, partition.lagBytes(), 1);

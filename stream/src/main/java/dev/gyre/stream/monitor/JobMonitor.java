@@ -1,6 +1,8 @@
 package dev.gyre.stream.monitor;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
+import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
@@ -40,6 +42,7 @@ public final class JobMonitor {
     private long leadersNanos;
     private Optional<Recommendation> ownRecommendation = Optional.empty();
     private long publishedNanos;
+    private volatile List<Problem> findings = List.of();
     /** When measurements are next attached to a report for another node. */
     private long attachAtNanos;
 
@@ -85,8 +88,8 @@ public final class JobMonitor {
     }
 
     /** Takes note of a decision that has just been made, as opposed to one that is replayed from the log. */
-    public void decided(Decision decision) {
-        history.decided(decision, node.nowNanos());
+    public void decided(ControlEntry entry, Decision decision) {
+        history.decided(entry, decision, node.nowNanos());
         share();
     }
 
@@ -103,6 +106,16 @@ public final class JobMonitor {
         share();
     }
 
+    /** Sets the findings that the meters show from their next update. */
+    public void found(List<Problem> latest) {
+        findings = List.copyOf(latest);
+    }
+
+    /** Returns the findings that were set last. Any thread may call this. */
+    public List<Problem> latestFindings() {
+        return findings;
+    }
+
     private void publish() {
         publishedNanos = node.nowNanos();
         share();
@@ -111,7 +124,7 @@ public final class JobMonitor {
         }
         if (!sharesBoard) { // the nodes of one process have no meters of their own
             var own = worker.latest();
-            meters.update(summary().with(own.sources(), own.measurements().orElse(Measurements.NONE)));
+            meters.update(summary().with(own.sources(), own.measurements().orElse(Measurements.NONE)), findings);
         }
     }
 
@@ -181,7 +194,7 @@ public final class JobMonitor {
     }
 
     /** Returns the notices of the sources, and those about blocked workers of this process. A cluster replaces such workers. */
-    public List<String> notices() {
+    public List<Problem> notices() {
         return Stream.concat(board.silenceNotices().stream(), sources().notices().stream())
                 .toList();
     }

@@ -2,6 +2,7 @@ package dev.gyre.stream.monitor;
 
 import dev.gyre.core.Monitoring;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.DoubleConsumer;
 import java.util.function.LongConsumer;
@@ -14,8 +15,12 @@ final class MeterSet {
     private final Monitoring monitoring;
     private final LinkedHashMap<Id, Series> series = new LinkedHashMap<>();
 
-    /** The values of the labels {@code of} and {@code partition}. */
-    record Subject(String of, Optional<String> partition) {
+    /** The value of the label {@code of}, and the name and the value of one further label. */
+    record Subject(String of, Optional<Map.Entry<String, String>> label) {
+        Subject(String of, String label, String value) {
+            this(of, Optional.of(Map.entry(label, value)));
+        }
+
         Subject(String of) {
             this(of, Optional.empty());
         }
@@ -89,8 +94,8 @@ final class MeterSet {
     }
 
     private Monitoring view(Subject subject) {
-        return subject.partition
-                .map(name -> monitoring.withMeterLabel("partition", name))
+        return subject.label
+                .map(label -> monitoring.withMeterLabel(label.getKey(), label.getValue()))
                 .orElse(monitoring);
     }
 }

@@ -1,5 +1,7 @@
 package dev.gyre.stream.monitor;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.metrics.JobMetrics;
 import java.time.Duration;
@@ -45,10 +47,10 @@ public final class MetricsBoard {
     }
 
     /** Returns a notice for each blocked worker. */
-    synchronized List<String> silenceNotices() {
+    synchronized List<Problem> silenceNotices() {
         return blocked.stream()
-                .map(worker -> "worker " + worker + " has not reported for more than " + SILENCE.toSeconds()
-                        + " s: a function, source or sink may be blocking its thread. The log shows where")
+                .map(worker -> JobProblem.WORKER_BLOCKED.problem("worker " + worker + " has not reported for more than " + SILENCE.toSeconds()
+                        + " s: a function, source or sink may be blocking its thread. The log shows where"))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.stream.monitor;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.metrics.Recommendation;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ public record MetricsReport(
     /** The report of a node that has never had a worker. */
     static final MetricsReport EMPTY = new MetricsReport(List.of(), List.of(), Optional.empty(), Optional.empty());
 
-    /** The most kinds of warning for one source. Thousands of files may each have their own. */
+    /** The most kinds of warning for one source and code. Thousands of files may each have their own. */
     private static final int MAX_KINDS = 10;
 
     private static final Pattern DIGITS = Pattern.compile("\\d+");
@@ -37,30 +38,40 @@ public record MetricsReport(
      * A warning of a source.
      *
      * @param similar the number of further warnings that it stands for
+     * @param code empty in the reports of releases before 0.4.0
      */
-    public record Warning(String source, String text, int similar) {
+    public record Warning(String source, String text, int similar, Optional<String> code) {
+        public Warning(String source, Problem problem, int similar) {
+            this(source, problem.text(), similar, Optional.of(problem.code()));
+        }
+
+        /** Returns the source and the code. Warnings that differ in these are never folded into one. */
+        String topic() {
+            return source + " " + code.orElse(Problem.UNCLASSIFIED);
+        }
+
         /** Returns what warnings have in common that differ only in counts, offsets or the numbers of partitions. */
         String kind() {
-            return source + " " + DIGITS.matcher(text).replaceAll("0");
+            return topic() + " " + DIGITS.matcher(text).replaceAll("0");
         }
 
         /** Folds another warning into this one. Equal texts are one warning that several workers have. */
         Warning plus(Warning other) {
             int more = text.equals(other.text) ? Math.max(similar, other.similar) : similar + other.similar + 1;
-            return new Warning(source, text, more);
+            return new Warning(source, text, more, code);
         }
 
-        String notice() {
-            return "source \"" + source + "\": " + text + (similar == 0 ? "" : " (and " + similar + " more like it)");
+        Problem notice() {
+            return new Problem(code.orElse(Problem.UNCLASSIFIED), "source \"" + source + "\": " + text + (similar == 0 ? "" : " (and " + similar + " more like it)"));
         }
     }
 
     /** Returns a report in which warnings of one kind, and those beyond the limit, are folded into one. */
     static MetricsReport of(Collection<SourceStatus> sources, List<Warning> warnings) {
         var byKind = new LinkedHashMap<String, Warning>();
-        var kindsBySource = new TreeMap<String, List<String>>();
+        var kindsByTopic = new TreeMap<String, List<String>>();
         for (var warning : warnings) {
-            var kinds = kindsBySource.computeIfAbsent(warning.source, absent -> new ArrayList<>());
+            var kinds = kindsByTopic.computeIfAbsent(warning.topic(), absent -> new ArrayList<>());
             var kind = warning.kind();
             if (!byKind.containsKey(kind) && kinds.size() < MAX_KINDS) {
                 kinds.add(kind);
@@ -112,7 +123,7 @@ public record MetricsReport(
     }
 
     /** Returns the warnings as notices for the job's status. */
-    List<String> notices() {
+    List<Problem> notices() {
         return warnings.stream().map(Warning::notice).toList();
     }
 }

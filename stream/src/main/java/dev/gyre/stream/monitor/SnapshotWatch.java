@@ -8,6 +8,7 @@ import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.Operation;
 import java.time.Duration;
@@ -39,7 +40,7 @@ public final class SnapshotWatch {
     private long progressAtSign;
     private long committed = -1;
     private long committedNanos;
-    private Optional<String> notice = Optional.empty();
+    private Optional<Problem> notice = Optional.empty();
 
     /**
      * Creates a watch.
@@ -75,7 +76,7 @@ public final class SnapshotWatch {
         if (!overdue.equals(notice)) {
             notice = overdue;
             health.report(overdue.stream()
-                    .map(text -> new Finding("snapshots", Severity.WARNING, Problem.unclassified(text)))
+                    .map(problem -> new Finding("snapshots", Severity.WARNING, problem))
                     .toList());
         }
 
@@ -100,15 +101,15 @@ public final class SnapshotWatch {
     }
 
     /** Returns a notice if a snapshot is overdue. */
-    public Optional<String> notice() {
+    public Optional<Problem> notice() {
         return notice;
     }
 
-    private Optional<String> overdue(long nowNanos) {
+    private Optional<Problem> overdue(long nowNanos) {
         return settings.snapshotInterval()
                 .map(GRACE::plus)
                 .filter(limit -> committed >= 0 && nowNanos - committedNanos > limit.toNanos())
-                .map(limit -> "job \"" + job + "\" has committed no snapshot for more than " + limit.toSeconds()
-                        + " s, and so no output of transactional sinks");
+                .map(limit -> JobProblem.SNAPSHOT_OVERDUE.problem("job \"" + job + "\" has committed no snapshot for more than " + limit.toSeconds()
+                        + " s, and so no output of transactional sinks"));
     }
 }

@@ -1,6 +1,7 @@
 package dev.gyre.stream.monitor;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.graph.Plan;
@@ -141,7 +142,10 @@ public final class WorkerMonitor {
         var warnings = new ArrayList<Warning>();
         samples.forEach((name, sample) -> {
             statuses.add(status(name, sample, measured));
-            sample.warnings().forEach(text -> warnings.add(new Warning(name, DisplayText.of(text, MAX_WARNING), 0)));
+            for (var finding : sample.findings()) {
+                var shortened = new Problem(finding.code(), DisplayText.of(finding.text(), MAX_WARNING));
+                warnings.add(new Warning(name, shortened, 0));
+            }
         });
         publish(MetricsReport.of(statuses, warnings), measured);
     }
@@ -171,13 +175,14 @@ public final class WorkerMonitor {
     }
 
     /** Publishes the exception that has ended a generation at this node. */
-    public void failed(long generation, String reason, Throwable cause) {
+    public void failed(long generation, Problem reason, Throwable cause) {
         var failure = new Failure(
                 TimeUnit.NANOSECONDS.toMillis(node.wallClockNanos()),
                 generation,
                 Optional.of(node.nodeId()),
-                DisplayText.of(reason, MAX_WARNING),
-                Optional.of(StackTraces.of(cause)));
+                DisplayText.of(reason.text(), MAX_WARNING),
+                Optional.of(StackTraces.of(cause)),
+                Optional.of(reason.code()));
         failures = Clues.sum(List.of(Clues.of(List.of(failure)), Clues.of(failures)))
                 .failures();
         failedNanos = node.nowNanos();

@@ -2,6 +2,7 @@ package dev.gyre.stream.node;
 
 import dev.gyre.core.Farewell;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
@@ -91,7 +92,7 @@ final class ClusterDeployment implements Deployment {
     }
 
     @Override
-    public Optional<String> isolation(WorkerProgress worker) {
+    public Optional<Problem> isolation(WorkerProgress worker) {
         return readiness.isolation(worker);
     }
 

@@ -2,6 +2,7 @@ package dev.gyre.stream.node;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.RaftService;
 import dev.gyre.stream.checkpoint.PartChecks;
@@ -155,7 +156,7 @@ final class CoordinatorConnection {
                 node.network()
                         .send(
                                 deployment.nodes().get(worker),
-                                new JobMessage.Solicited(solicitation, coordinator.notice(), sources));
+                                new JobMessage.Solicited(solicitation, coordinator.notice(), sources, coordinator.finding().map(Problem::code)));
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.gyre.stream.node;
 
 import dev.gyre.core.Farewell;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
@@ -84,7 +85,7 @@ public sealed interface Deployment permits LocalDeployment, ClusterDeployment {
     void handOverIfOutdated(RaftService<?> raft);
 
     /** Returns a notice if this node cannot know the job's present state. */
-    Optional<String> isolation(WorkerProgress worker);
+    Optional<Problem> isolation(WorkerProgress worker);
 
     /** Reports to the host whether this node is ready. */
     void updateReadiness(WorkerProgress worker);

@@ -5,6 +5,7 @@ import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.TransientFailure;
 import dev.gyre.stream.checkpoint.UnreadableSnapshot;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.monitor.WorkerMonitor;
 import dev.gyre.stream.operator.FailedRecordSkipper;
 import java.util.Objects;
@@ -72,14 +73,15 @@ final class FailureEscalator {
                 reason -> log.error(
                         "{}: the job has failed permanently and will not be restarted: {}",
                         node,
-                        reason.getMessage(),
+                        JobProblem.JOB_FAILED.problem(String.valueOf(reason.getMessage())),
                         failure),
                 () -> log.error("{}: generation {} has failed", node, reports.generation(), failure));
         settings.watcher().failed(failure);
         var reason = permanent.map(Throwable::getMessage).orElseGet(() -> String.valueOf(failure));
+        var code = permanent.isPresent() ? JobProblem.JOB_FAILED : JobProblem.WORKER_FAILED;
         monitor.failed(
                 reports.generation(),
-                failure instanceof OperatorFailure ? String.valueOf(failure.getMessage()) : reason,
+                code.problem(failure instanceof OperatorFailure ? String.valueOf(failure.getMessage()) : reason),
                 failure);
         reports.failed(reason, permanent.isPresent());
     }

@@ -1,7 +1,9 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.checkpoint.LocationFact;
 import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Savepoint;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -38,15 +40,15 @@ final class InitialSavepoint {
     }
 
     /** Returns a notice if the job waits for the savepoint, or has run before without having started from it. */
-    Optional<String> notice() {
+    Optional<Problem> notice() {
         if (state.generation() == 0) {
-            return whyMissing.map(why -> "the job cannot start: " + why);
+            return whyMissing.map(why -> JobProblem.SAVEPOINT_MISSING.problem("the job cannot start: " + why));
         }
         var origin = state.origin().map(Savepoint::snapshot);
         return named.filter(savepoint ->
                         !origin.equals(Optional.of(savepoint.snapshot())) && !LocationFact.isTakenOver(state))
                 .map(
-                        savepoint -> "the savepoint in " + savepoint.folder() + " is not used, because the job has run"
-                                + " before and resumes from its own state. To start from the savepoint, use empty data folders");
+                        savepoint -> JobProblem.SAVEPOINT_IGNORED.problem("the savepoint in " + savepoint.folder() + " is not used, because the job has run"
+                                + " before and resumes from its own state. To start from the savepoint, use empty data folders"));
     }
 }

@@ -1,8 +1,10 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.io.SharedFolders;
 import dev.gyre.stream.stage.ConnectorCalls;
@@ -128,9 +130,9 @@ final class InputFolder {
     }
 
     /** Returns a notice if a followed folder may not be the job's. It is no failure: files may have been consumed. */
-    Optional<String> notice() {
+    Optional<Problem> notice() {
         return isUnrecognized && view.isPresent()
-                ? Optional.of("source \"" + source + "\" " + unrecognized())
+                ? Optional.of(JobProblem.INPUT_NOT_SHARED.problem("source \"" + source + "\" " + unrecognized()))
                 : Optional.empty();
     }
 

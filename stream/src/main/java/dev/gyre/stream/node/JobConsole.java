@@ -53,7 +53,7 @@ public final class JobConsole implements Service<JobControl, Void> {
                             message);
                 case JobControl.ResumeJob() ->
                     submit(new Request.Resume(nextId()), new JobControl.ResumeJobOk(), message);
-                case JobControl.JobStatus() -> network.reply(message, reply(StatusRecord.of(job)));
+                case JobControl.JobStatus() -> network.reply(message, reply(job.status("status")));
                 case JobControl.JobGraph() -> network.reply(message, graph);
                 case JobControl.JobMetrics(var withGraph) -> {
                     var metrics = job.metrics();
@@ -113,6 +113,7 @@ public final class JobConsole implements Service<JobControl, Void> {
                 status.operation().orElse(null),
                 status.isRescaling(),
                 status.hasQuorum(),
-                status.programs());
+                status.programs(),
+                status.findings());
     }
 }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.stream.control.SourceStatus;
@@ -99,6 +100,7 @@ public sealed interface JobControl {
      * @param quorum whether the node has caught up with a leader and is in touch with it. If not, the rest may be out of
      *     date, and a job that was running is reported as starting
      * @param programs the programs of the live nodes
+     * @param findings the notices with their codes; null in replies of releases before 0.4.0
      */
     record JobStatusOk(
             String phase,
@@ -115,6 +117,7 @@ public sealed interface JobControl {
             @Nullable String operation,
             @Nullable Boolean rescaling,
             @Nullable Boolean quorum,
-            @Nullable List<ProgramStatus> programs)
+            @Nullable List<ProgramStatus> programs,
+            @Nullable List<Problem> findings)
             implements JobControl {}
 }

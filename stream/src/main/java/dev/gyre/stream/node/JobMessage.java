@@ -1,10 +1,13 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.core.link.LinkMessage;
 import dev.gyre.stream.control.Announcement;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Request;
@@ -51,9 +54,10 @@ public sealed interface JobMessage {
      * The coordinator's request to repeat all reports that are still valid, with its notice for the status.
      *
      * @param sources in a cluster, the metrics of all workers, for the receiver's status
+     * @param problem the code of the notice; empty from a leader before release 0.4.0
      */
     @Requires(Role.MEMBER)
-    record Solicited(Solicitation solicitation, Optional<String> notice, Optional<MetricsReport> sources)
+    record Solicited(Solicitation solicitation, Optional<String> notice, Optional<MetricsReport> sources, Optional<String> problem)
             implements JobMessage {}
 
     /** A client's request. {@link Request.Status} requires the read role, and all others the admin role. */
@@ -72,8 +76,45 @@ public sealed interface JobMessage {
     @Requires(Role.MEMBER)
     record JobSnapshotInUse(long snapshot) implements JobMessage {}
 
-    /** The reply to {@link Asked} or {@link JobSavepoint}. */
-    record Answered(Answer answer) implements JobMessage {}
+    /**
+     * The reply to {@link Asked} or {@link JobSavepoint}, and the form in which a node passes answers around.
+     *
+     * @param problem the code of a refusal or a failure; empty for other answers, and from releases before 0.4.0
+     */
+    record Answered(Answer answer, Optional<String> problem) implements JobMessage {
+        /** Creates an answer without a code. */
+        public Answered(Answer answer) {
+            this(answer, Optional.empty());
+        }
+
+        public static Answered refused(String request, Problem reason) {
+            return new Answered(new Answer.Refused(request, reason.text()), Optional.of(reason.code()));
+        }
+
+        public static Answered failed(String request, Problem reason) {
+            return new Answered(new Answer.Failed(request, reason.text()), Optional.of(reason.code()));
+        }
+
+        /** Returns the answer in an outcome, or the one that stands for its error. */
+        public static Answered of(String request, Outcome<Answered> outcome) {
+            return switch (outcome) {
+                case Outcome.Ok<Answered>(var answered) -> answered;
+                case Outcome.Failed<Answered>(var error) ->
+                    failed(request, JobProblem.JOB_REQUEST_UNDELIVERED.problem(error.text()));
+                case Outcome.Unknown<Answered> unknown -> new Answered(new Answer.Elsewhere(request));
+            };
+        }
+
+        /** Returns why the request was refused or has failed, or nothing for any other answer. */
+        public Optional<Problem> reason() {
+            var code = problem.orElse(Problem.UNCLASSIFIED);
+            return switch (answer) {
+                case Answer.Refused refused -> Optional.of(new Problem(code, refused.reason()));
+                case Answer.Failed failed -> Optional.of(new Problem(code, failed.reason()));
+                default -> Optional.empty();
+            };
+        }
+    }
 
     /** A wake-up that a node sends to itself when work on another thread, such as a file write, has finished. */
     @Requires(Role.MEMBER)

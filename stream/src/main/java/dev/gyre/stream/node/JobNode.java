@@ -7,6 +7,7 @@ import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
@@ -31,6 +32,7 @@ import dev.gyre.stream.control.ControlInput.ProposalOutcome;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Coordinator;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.control.SourceStatus;
@@ -43,6 +45,7 @@ import dev.gyre.stream.monitor.JobLog;
 import dev.gyre.stream.monitor.JobMonitor;
 import dev.gyre.stream.monitor.MetricsGraph;
 import dev.gyre.stream.monitor.SnapshotWatch;
+import dev.gyre.stream.node.JobMessage.Answered;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.FrameTransport;
 import java.time.Duration;
@@ -182,7 +185,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 settings.watcher()::failed);
         coordinator.passThrough(stores.gate());
         this.parts = new SnapshotParts(stores, deployment::workerId);
-        this.savepoints = new SavepointWriter(numbered, state, stores, deployment.allowsAnyServer(), this::ask);
+        this.savepoints = new SavepointWriter(numbered, state, stores, deployment.allowsAnyServer(), this::submit);
         this.queries = new StateQueries(
                 settings.plan(), settings.types(), this::latestSnapshot, node::background, node.memoryBytes());
         this.monitor = new JobMonitor(
@@ -257,7 +260,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         return state.takesPart(worker) ? drains.drain(worker) : Promise.of(new Outcome.Ok<>(true));
     }
 
-    String nameOf(int worker) {
+    private String nameOf(int worker) {
         return jobLog.name(worker);
     }
 
@@ -266,7 +269,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     }
 
     /** Returns whether this node has caught up with a leader, and has not lost touch with the majority since. */
-    boolean hasQuorum() {
+    private boolean hasQuorum() {
         return deployment.isolation(supervisor).isEmpty();
     }
 
@@ -282,6 +285,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 beginWhenCaughtUp();
                 reconcileMembers();
                 supervisor.tick();
+                monitor.found(findings());
                 monitor.tick();
                 snapshotWatch.tick(node.nowNanos());
                 autoscaler.ifPresent(driver -> driver.tick(isLeader() && supervisor.hasBegun()));
@@ -331,8 +335,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     connection.carryOut(coordinator.announce(worker, announcement, node.nowNanos()));
                 }
             }
-            case JobMessage.Solicited(var solicitation, var notice, var sources) -> {
-                coordinator.showNotice(notice);
+            case JobMessage.Solicited(var solicitation, var notice, var sources, var problem) -> {
+                coordinator.showFinding(notice.map(text -> new Problem(problem.orElse(Problem.UNCLASSIFIED), text)));
                 monitor.receiveFromLeader(sources);
                 supervisor.repeat();
             }
@@ -340,7 +344,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             case JobMessage.JobSavepoint(var folder) ->
                 savepoints
                         .write(folder)
-                        .whenDone(answer -> node.network().reply(message, new JobMessage.Answered(answer.orThrow())));
+                        .whenDone(answer -> node.network().reply(message, answer.orThrow()));
             case JobMessage.JobSnapshotInUse(long snapshot) ->
                 coordinator.keep(snapshot, node.nowNanos() + SavepointWriter.LEASE.toNanos());
             case JobMessage.ForJob envelope -> throw envelope.undeliverable();
@@ -394,8 +398,13 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      *     answer within a minute
      */
     public Promise<Answer> ask(Request request) {
+        return submit(request).map(Answered::answer);
+    }
+
+    /** Submits a request like {@link #ask}, and returns the answer with its code. */
+    Promise<Answered> submit(Request request) {
         if (request instanceof Request.Status) {
-            return Promise.of(new Outcome.Ok<>(standing(request.id())));
+            return Promise.of(new Outcome.Ok<>(new Answered(status(request.id()).standing())));
         }
         var promise = requests.add(request, node.nowNanos());
         retryRequests();
@@ -415,48 +424,52 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                         .map(last -> new StateQueries.Snapshot(last, parts.storeToRestoreFrom(state, node))));
     }
 
-    /** Returns the status in the form that the coordinator has, with this node's notices. */
-    Answer.Standing standing(String request) {
+    /** Returns the status that this node knows now. */
+    StatusRecord status(String request) {
         watchLeader();
+        boolean isCurrent = hasQuorum();
+        if (isCurrent) {
+            coordinate(new ControlInput.Tick());
+        }
+        // A state that is still being replayed may be arbitrarily old.
+        var known = isCurrent || supervisor.hasBegun() ? state : new ControlState(state.groups());
+        var phase = !isCurrent && known.phase() == JobPhase.RUNNING ? JobPhase.STARTING : known.phase();
+        var alive = known.alive().stream()
+                .filter(worker -> isCurrent || raft.liveMembers().contains(nameOf(worker)))
+                .toList();
+        var operation = known.operation().filter(any -> isCurrent);
+        var findings = findings();
+        monitor.found(findings);
+        return new StatusRecord(
+                request,
+                phase,
+                known.generation(),
+                known.version(),
+                known.workers(),
+                alive,
+                operation.map(Operation::describe),
+                known.lastCommitted().map(CommittedSnapshot::snapshot),
+                findings.stream().map(Problem::text).toList(),
+                sources(),
+                known.desiredWorkers().filter(desired -> isCurrent),
+                known.workers().stream().map(this::nameOf).toList(),
+                alive.stream().map(this::nameOf).toList(),
+                leader(),
+                isCurrent,
+                operation.orElse(null) instanceof Operation.Rescaling,
+                snapshotWatch.notice().isPresent(),
+                known.stoppedBy().filter(reason -> phase == JobPhase.SUSPENDED),
+                isCurrent ? ProgramStatus.all(known) : List.of(),
+                findings);
+    }
+
+    private List<Problem> findings() {
         var isolation = deployment.isolation(supervisor);
         if (isolation.isPresent()) {
-            return isolatedStatus(request, isolation.get());
+            return Stream.concat(isolation.stream(), health.problems().stream()).toList();
         }
-
-        var output = coordinator.step(new ControlInput.Requested(new Request.Status(request)), node.nowNanos());
-        connection.carryOut(output);
-        return output.answers().stream()
-                .filter(answer ->
-                        answer instanceof Answer.Standing && answer.request().equals(request))
-                .map(answer -> ((Answer.Standing) answer).with(notices()))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    /** Returns the status of a node without a leader. A state that is still being replayed may be arbitrarily old. */
-    private Answer.Standing isolatedStatus(String id, String notice) {
-        var none = List.<Integer>of();
-        if (!supervisor.hasBegun()) {
-            return new Answer.Standing(
-                    id, JobPhase.STARTING, 0, 0, none, none, Optional.empty(), Optional.empty(), List.of(notice));
-        }
-        var reachable = raft.liveMembers();
-        return new Answer.Standing(
-                id,
-                state.phase() == JobPhase.RUNNING ? JobPhase.STARTING : state.phase(),
-                state.generation(),
-                state.version(),
-                state.workers(),
-                state.alive().stream()
-                        .filter(worker -> reachable.contains(nameOf(worker)))
-                        .toList(),
-                Optional.empty(),
-                state.lastCommitted().map(CommittedSnapshot::snapshot),
-                Stream.concat(Stream.of(notice), health.problems().stream()).toList());
-    }
-
-    private List<String> notices() {
-        var notices = new ArrayList<>(jobLog.exclusions());
+        var notices = new ArrayList<>(coordinator.findings());
+        notices.addAll(jobLog.exclusions());
         notices.addAll(health.problems());
         health.shortage().ifPresent(notices::add);
         initialSavepoint.notice().ifPresent(notices::add);
@@ -465,7 +478,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         snapshotWatch.notice().filter(overdue -> !notices.contains(overdue)).ifPresent(notices::add);
         notices.addAll(supervisor.notices());
         notices.addAll(monitor.notices());
-        return notices;
+        settings.watcher().recentFailure().ifPresent(notices::add);
+        return List.copyOf(notices);
     }
 
     /** Returns the status of each source over all workers. A node that is cut off knows only its own worker. */
@@ -487,8 +501,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         return monitor.diagnosis();
     }
 
-    boolean isSnapshotOverdue() {
-        return snapshotWatch.notice().isPresent();
+    /** Returns the findings as of the last tick or status. Any thread may call this. */
+    List<Problem> latestFindings() {
+        return monitor.latestFindings();
     }
 
     /** Returns a promise of whether the job has stopped, which completes when it has or after a few seconds. */
@@ -547,7 +562,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         }
         var network = node.network();
         Outcomes.reply(
-                network, message, ask(request), answer -> network.reply(message, new JobMessage.Answered(answer)));
+                network, message, submit(request), answered -> network.reply(message, answered));
     }
 
     private void handleRaftEvent(RaftEvent<ControlEntry> event) {
@@ -558,7 +573,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                     log.debug("{}: {} -> {}", node.nodeId(), entry, decision);
                     if (supervisor.hasBegun()) {
                         jobLog.decided(entry, decision);
-                        monitor.decided(decision);
+                        monitor.decided(entry, decision);
                     }
                     supervisor.apply(decision);
                     if (supervisor.hasBegun() && isLeader()) {

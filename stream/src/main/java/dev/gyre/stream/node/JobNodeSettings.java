@@ -1,5 +1,6 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.core.Problem;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.control.CommittedSnapshot;
@@ -175,6 +176,11 @@ public record JobNodeSettings(
          */
         default Collection<List<OperatorNotice>> shareNotices(int worker, List<OperatorNotice> notices) {
             return List.of(notices);
+        }
+
+        /** Returns the notice about a failure of any worker from which the job has yet to recover, for the status. */
+        default Optional<Problem> recentFailure() {
+            return Optional.empty();
         }
 
         /** Called once for the board on which the nodes of one process publish their metrics. */

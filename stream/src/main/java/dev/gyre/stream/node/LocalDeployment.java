@@ -2,6 +2,7 @@ package dev.gyre.stream.node;
 
 import dev.gyre.core.Farewell;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
@@ -127,7 +128,7 @@ final class LocalDeployment implements Deployment {
     public void handOverIfOutdated(RaftService<?> raft) {}
 
     @Override
-    public Optional<String> isolation(WorkerProgress worker) {
+    public Optional<Problem> isolation(WorkerProgress worker) {
         return Optional.empty();
     }
 

@@ -2,13 +2,16 @@ package dev.gyre.stream.node;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.stream.handle.JobStatus;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.monitor.Diagnosis;
+import dev.gyre.stream.node.JobMessage.Answered;
 import dev.gyre.stream.query.Query;
 import dev.gyre.stream.query.QueryMessage;
 import dev.gyre.stream.query.QueryResult;
@@ -16,6 +19,7 @@ import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -45,6 +49,7 @@ public final class NodeHandle implements JobHandle {
     private final String idPrefix;
 
     private final AtomicLong lastRequest = new AtomicLong();
+    private final AnswerCodes codes = new AnswerCodes();
 
     /**
      * Creates the handle. Call this on the node's thread.
@@ -66,7 +71,7 @@ public final class NodeHandle implements JobHandle {
     }
 
     private StatusRecord currentStatus() {
-        return amendment.apply(StatusRecord.of(job));
+        return amendment.apply(job.status("status"));
     }
 
     /** Requests the status once the job has stopped, or after a few seconds. */
@@ -140,7 +145,7 @@ public final class NodeHandle implements JobHandle {
         return change(TIMEOUT, id -> switch (job.numbersOf(names)) {
             case Outcome.Ok<List<Integer>>(var workers) -> pursue(new Request.RescaleOnto(id, workers));
             case Outcome.Failed<List<Integer>>(var error) ->
-                Promise.of(new Outcome.Ok<>(new Answer.Refused(id, error.text())));
+                Promise.of(new Outcome.Ok<>(Answered.refused(id, JobProblem.WORKER_UNAVAILABLE.problem(error.text()))));
             case Outcome.Unknown<List<Integer>>(var error) -> Promise.of(new Outcome.Unknown<>(error));
         });
     }
@@ -161,10 +166,10 @@ public final class NodeHandle implements JobHandle {
     }
 
     /** Doubles the time for which the node follows a request, since the rescale of a large state may need that. */
-    private Promise<Answer> pursue(Request request) {
-        return job.ask(request)
+    private Promise<Answered> pursue(Request request) {
+        return job.submit(request)
                 .then(first -> first instanceof Outcome.Unknown
-                        ? job.ask(request).then(second -> Promise.of(second instanceof Outcome.Ok ? second : first))
+                        ? job.submit(request).then(second -> Promise.of(second instanceof Outcome.Ok ? second : first))
                         : Promise.of(first));
     }
 
@@ -193,18 +198,19 @@ public final class NodeHandle implements JobHandle {
         return change(SAVEPOINT_TIMEOUT, id -> job.savepoints().delete(id, place));
     }
 
-    private CompletableFuture<Answer> change(Duration timeout, Function<String, Promise<Answer>> action) {
+    private CompletableFuture<Answer> change(Duration timeout, Function<String, Promise<Answered>> action) {
         var id = idPrefix + lastRequest.incrementAndGet();
-        return changes.submit(timeout, () -> action.apply(id)).thenApply(outcome -> answer(id, outcome));
+        return changes.submit(timeout, () -> action.apply(id)).thenApply(outcome -> codes.remember(Answered.of(id, outcome)));
     }
 
-    /** Returns the answer in an outcome, or the one that stands for its error. */
-    public static Answer answer(String request, Outcome<Answer> outcome) {
-        return switch (outcome) {
-            case Outcome.Ok<Answer>(var answer) -> answer;
-            case Outcome.Failed<Answer>(var error) -> new Answer.Failed(request, error.text());
-            case Outcome.Unknown<Answer> unknown -> new Answer.Elsewhere(request);
-        };
+    @Override
+    public Optional<Problem> problemOf(Answer answer) {
+        return codes.problemOf(answer);
+    }
+
+    /** Returns the findings of a moment ago, without waiting for the node. */
+    public List<Problem> latestFindings() {
+        return job.latestFindings();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.gyre.stream.node;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.control.ControlState;
@@ -278,7 +279,7 @@ final class PartitionDiscovery {
     }
 
     /** Returns the notices about input folders. */
-    List<String> notices() {
+    List<Problem> notices() {
         return folders.values().stream()
                 .flatMap(folder -> folder.notice().stream())
                 .toList();

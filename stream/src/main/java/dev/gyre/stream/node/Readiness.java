@@ -1,7 +1,9 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.ProgramVerdict;
 import dev.gyre.stream.node.Deployment.WorkerProgress;
 import java.util.Optional;
@@ -12,7 +14,7 @@ final class Readiness {
     private final String component;
     private final ControlState state;
     private final LeaderWatch leader;
-    private Optional<String> reported = Optional.empty();
+    private Optional<Problem> reported = Optional.empty();
 
     /** Whether the job has had this node's program. Its replacement does not make the node unready. */
     private boolean wasCurrent;
@@ -35,18 +37,18 @@ final class Readiness {
         }
     }
 
-    private Optional<String> obstacle(WorkerProgress worker) {
+    private Optional<Problem> obstacle(WorkerProgress worker) {
         if (worker.isLeaving()) {
-            return Optional.of("the node is draining");
+            return Optional.of(JobProblem.WORKER_DRAINING.problem("the node is draining"));
         }
         if (!leader.hasQuorum()) {
-            return Optional.of("the node knows no leader");
+            return Optional.of(JobProblem.JOB_LEADER_UNREACHABLE.problem("the node knows no leader"));
         }
         if (!worker.isRegistered()) {
-            return isolation(worker).or(() -> Optional.of("the node's worker is not registered yet"));
+            return isolation(worker).or(() -> Optional.of(JobProblem.WORKER_UNREGISTERED.problem("the node's worker is not registered yet")));
         }
         if (worker.hasUnsavedStart()) {
-            return Optional.of("no snapshot has the starting positions of the sources yet");
+            return Optional.of(JobProblem.START_POSITIONS_UNSAVED.problem("no snapshot has the starting positions of the sources yet"));
         }
         int id = worker.id();
         var program = ProgramStatus.stateOf(id, state);
@@ -55,29 +57,29 @@ final class Readiness {
             return Optional.empty();
         }
         return program.equals(ProgramStatus.CHECKING)
-                ? Optional.of("the node is checking its program against the last snapshot")
+                ? Optional.of(JobProblem.PROGRAM_UNCHECKED.problem("the node is checking its program against the last snapshot"))
                 : state.verdict(id)
                         .flatMap(ProgramVerdict::refusal)
-                        .map(reason -> "the node's program is refused: " + reason);
+                        .map(reason -> JobProblem.PROGRAM_REFUSED.problem("the node's program is refused: " + reason));
     }
 
     /** Returns a notice if the node cannot know the job's present state. */
-    Optional<String> isolation(WorkerProgress worker) {
+    Optional<Problem> isolation(WorkerProgress worker) {
         if (!worker.hasBegun() && leader.hasQuorum() && state.nodes().isEmpty() && state.hasRun()) {
             return Optional.of(
-                    "node " + node.nodeId()
-                            + " gets no work until the leader has numbered the nodes. If this lasts, the leader runs an earlier release of Gyre: upgrade the other nodes");
+                    JobProblem.JOB_LEADER_OUTDATED.problem("node " + node.nodeId()
+                            + " gets no work until the leader has numbered the nodes. If this lasts, the leader runs an earlier release of Gyre: upgrade the other nodes"));
         }
         if (!worker.hasBegun()) {
             return Optional.of(
-                    "node " + node.nodeId() + " does not know the state of the job yet: it is catching up with"
-                            + " the leader, which needs a majority of the voters. A new node has to be added with add_node");
+                    JobProblem.JOB_STATE_UNKNOWN.problem("node " + node.nodeId() + " does not know the state of the job yet: it is catching up with"
+                            + " the leader, which needs a majority of the voters. A new node has to be added with add_node"));
         }
         return leader.hasQuorum()
                 ? Optional.empty()
                 : Optional.of(
-                        "node " + node.nodeId() + " knows no leader: it cannot reach a majority of the voters, or has"
+                        JobProblem.JOB_LEADER_UNREACHABLE.problem("node " + node.nodeId() + " knows no leader: it cannot reach a majority of the voters, or has"
                                 + " been removed. Without such a majority the job commits nothing; start the nodes that are down,"
-                                + " and check the logs of those that run but do not answer");
+                                + " and check the logs of those that run but do not answer"));
     }
 }

@@ -2,12 +2,13 @@ package dev.gyre.stream.node;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
-import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.RequestState;
+import dev.gyre.stream.node.JobMessage.Answered;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,7 @@ final class RequestTracker {
 
     private static final class Pending {
         private final Request request;
-        private final Promise<Answer> promise = new Promise<>();
+        private final Promise<Answered> promise = new Promise<>();
         private final long begunNanos;
         /** The leader that the request was last sent to; empty if it was never sent. */
         private Optional<String> receiver = Optional.empty();
@@ -66,7 +67,7 @@ final class RequestTracker {
     }
 
     /** Accepts a request, or fails it if too many are pending. The next {@link #retry} sends it. */
-    Promise<Answer> add(Request request, long nowNanos) {
+    Promise<Answered> add(Request request, long nowNanos) {
         var entry = new Pending(request, nowNanos);
         if (pending.size() >= MAX_PENDING) {
             entry.promise.complete(new Outcome.Failed<>(new RpcError(
@@ -106,13 +107,14 @@ final class RequestTracker {
     /** Completes the requests whose answers are in the replicated state. */
     void completeAnswered() {
         for (var entry : List.copyOf(pending)) {
-            state.request(entry.request.id())
-                    .flatMap(RequestState::answer)
-                    .ifPresent(answer -> complete(entry, new Outcome.Ok<>(answer)));
+            var recorded = state.request(entry.request.id());
+            var code = recorded.flatMap(known -> known.problem(entry.request)).map(Problem::code);
+            recorded.flatMap(RequestState::answer)
+                    .ifPresent(answer -> complete(entry, new Outcome.Ok<>(new Answered(answer, code))));
         }
     }
 
-    private static Optional<Outcome<Answer>> timeout(Pending entry, long nowNanos) {
+    private static Optional<Outcome<Answered>> timeout(Pending entry, long nowNanos) {
         long age = nowNanos - entry.begunNanos;
         if (entry.receiver.isEmpty() && age >= LEADER_TIMEOUT.toNanos()) {
             return Optional.of(new Outcome.Failed<>(new RpcError(
@@ -129,7 +131,7 @@ final class RequestTracker {
     }
 
     /** Removes the request before completing it, because a callback may submit the next one. */
-    private void complete(Pending entry, Outcome<Answer> outcome) {
+    private void complete(Pending entry, Outcome<Answered> outcome) {
         if (pending.remove(entry)) {
             entry.promise.complete(outcome);
         }

@@ -5,6 +5,7 @@ import static dev.gyre.stream.async.Promises.all;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.checkpoint.Outcomes;
@@ -14,7 +15,9 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Request;
+import dev.gyre.stream.node.JobMessage.Answered;
 import dev.gyre.stream.snapshot.Background;
 import dev.gyre.stream.snapshot.SnapshotPart;
 import dev.gyre.stream.snapshot.SnapshotStore;
@@ -54,7 +57,7 @@ final class SavepointWriter {
     private final ControlState state;
     private final SnapshotRouter store;
     private final boolean allowsAnyServer;
-    private final Function<Request, Promise<Answer>> job;
+    private final Function<Request, Promise<Answered>> job;
     private @Nullable Copy current;
 
     SavepointWriter(
@@ -62,7 +65,7 @@ final class SavepointWriter {
             ControlState state,
             SnapshotRouter store,
             boolean allowsAnyServer,
-            Function<Request, Promise<Answer>> job) {
+            Function<Request, Promise<Answered>> job) {
         this.node = node;
         this.state = state;
         this.store = store;
@@ -73,22 +76,22 @@ final class SavepointWriter {
     /**
      * Writes a savepoint into {@code folder}. A request for the folder that is being written shares the same answer.
      */
-    Promise<Answer> write(String folder) {
+    Promise<Answered> write(String folder) {
         var id = Request.SnapshotNow.SAVEPOINT_PREFIX + node.nodeId() + "-"
                 + Long.toHexString(node.random().nextLong());
         SavepointOutput wanted;
         try {
             wanted = SavepointOutput.of(folder, store.location(), allowsAnyServer, node::background);
         } catch (IllegalArgumentException e) {
-            return refused(id, String.valueOf(e.getMessage()));
+            return refused(id, JobProblem.SAVEPOINT_LOCATION_UNUSABLE.problem(String.valueOf(e.getMessage())));
         }
         if (current != null) {
             return current.folder.place().equals(wanted.place())
                     ? current.answer
                     : refused(
                             id,
-                            "a savepoint is being written to " + current.folder.place()
-                                    + ": retry when it is finished");
+                            JobProblem.SAVEPOINT_IN_PROGRESS.problem("a savepoint is being written to " + current.folder.place()
+                                    + ": retry when it is finished"));
         }
         var copy = new Copy(id, wanted);
         current = copy;
@@ -97,32 +100,32 @@ final class SavepointWriter {
     }
 
     /** Deletes the savepoint at an absolute path or a URL. */
-    Promise<Answer> delete(String id, String folder) {
+    Promise<Answered> delete(String id, String folder) {
         SavepointOutput savepoint;
         try {
             savepoint = SavepointOutput.of(folder, store.location(), allowsAnyServer, node::background);
         } catch (IllegalArgumentException e) {
-            return refused(id, String.valueOf(e.getMessage()));
+            return refused(id, JobProblem.SAVEPOINT_LOCATION_UNUSABLE.problem(String.valueOf(e.getMessage())));
         }
         if (state.lastCommitted().isEmpty() && (state.savepoint().isPresent() || !state.hasRun())) {
             return refused(
                     id,
-                    "the job has not committed a snapshot yet, and may need a savepoint to start from: retry after its first snapshot");
+                    JobProblem.NO_SNAPSHOT_YET.problem("the job has not committed a snapshot yet, and may need a savepoint to start from: retry after its first snapshot"));
         }
 
-        var answer = new Promise<Answer>();
+        var answer = new Promise<Answered>();
         var place = savepoint.place();
         Outcomes.whenDone(
                 savepoint.delete(),
-                existed -> answer.complete(new Outcome.Ok<>(new Answer.Done(
-                        id, existed ? "deleted the savepoint in " + place : "there is no savepoint in " + place))),
+                existed -> answer.complete(new Outcome.Ok<>(new Answered(new Answer.Done(
+                        id, existed ? "deleted the savepoint in " + place : "there is no savepoint in " + place)))),
                 error -> answer.complete(new Outcome.Ok<>(
                         error.code().equals(ErrorCode.PRECONDITION_FAILED)
-                                ? new Answer.Refused(id, error.text())
-                                : new Answer.Failed(
+                                ? Answered.refused(id, JobProblem.SAVEPOINT_LOCATION_UNUSABLE.problem(error.text()))
+                                : Answered.failed(
                                         id,
-                                        "the savepoint in " + place + " is not deleted completely: " + error.text()
-                                                + ". Repeat the request"))));
+                                        JobProblem.SAVEPOINT_INCOMPLETE.problem("the savepoint in " + place + " is not deleted completely: " + error.text()
+                                                + ". Repeat the request")))));
         return answer;
     }
 
@@ -134,8 +137,8 @@ final class SavepointWriter {
                 .toList();
     }
 
-    private static Promise<Answer> refused(String id, String reason) {
-        return Promise.of(new Outcome.Ok<>(new Answer.Refused(id, reason)));
+    private static Promise<Answered> refused(String id, Problem reason) {
+        return Promise.of(new Outcome.Ok<>(Answered.refused(id, reason)));
     }
 
     void renewLease() {
@@ -148,7 +151,7 @@ final class SavepointWriter {
     private final class Copy {
         private final String id;
         private final SavepointOutput folder;
-        private final Promise<Answer> answer = new Promise<>();
+        private final Promise<Answered> answer = new Promise<>();
         /** The objects that remain to be copied, each with the number of leading bytes that the snapshot needs. */
         private final NavigableMap<String, Long> ends = new TreeMap<>();
 
@@ -164,12 +167,12 @@ final class SavepointWriter {
          * Starts the copy. A suspended or completed job refuses to take a snapshot, so its last one is copied. The
          * refusal arrives through the log, which ensures that this node knows that snapshot.
          */
-        void begin(Answer taken) {
+        void begin(Answered taken) {
             boolean isStopped = state.phase() == JobPhase.SUSPENDED || state.phase() == JobPhase.COMPLETE;
-            if (!isStopped && !(taken instanceof Answer.Done)) {
+            if (!isStopped && !(taken.answer() instanceof Answer.Done)) {
                 end(taken);
             } else if (state.lastCommitted().isEmpty()) {
-                end(new Answer.Refused(id, "the job stopped before its first snapshot, so there is nothing to save"));
+                end(Answered.refused(id, JobProblem.NO_SNAPSHOT_YET.problem("the job stopped before its first snapshot, so there is nothing to save")));
             } else {
                 var snapshot = state.lastCommitted().orElseThrow();
                 inUse = OptionalLong.of(snapshot.snapshot());
@@ -223,7 +226,7 @@ final class SavepointWriter {
                 int groups = state.snapshotGroups().orElse(state.groups());
                 after(
                         folder.complete(groups, snapshot),
-                        saved -> end(new Answer.Done(id, "snapshot " + saved.snapshot() + " is in " + folder.place())));
+                        saved -> end(new Answered(new Answer.Done(id, "snapshot " + saved.snapshot() + " is in " + folder.place()))));
                 return;
             }
             var object = ends.firstKey();
@@ -245,16 +248,16 @@ final class SavepointWriter {
 
         private void fail(RpcError error) {
             folder.giveUp();
-            end(
-                    hasFolder
-                            ? new Answer.Failed(
-                                    id,
-                                    "the savepoint in " + folder.place() + " is incomplete: " + error.text()
-                                            + ". Delete the folder")
-                            : new Answer.Refused(id, error.text()));
+            if (hasFolder) {
+                var text = "the savepoint in " + folder.place() + " is incomplete: " + error.text() + ". Delete the folder";
+                end(Answered.failed(id, JobProblem.SAVEPOINT_INCOMPLETE.problem(text)));
+            } else {
+                var code = inUse.isPresent() ? JobProblem.SAVEPOINT_LOCATION_UNUSABLE : JobProblem.JOB_REQUEST_UNDELIVERED;
+                end(Answered.refused(id, code.problem(error.text())));
+            }
         }
 
-        private void end(Answer last) {
+        private void end(Answered last) {
             current = null;
             answer.complete(new Outcome.Ok<>(last));
         }

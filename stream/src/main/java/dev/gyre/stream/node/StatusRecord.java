@@ -1,14 +1,14 @@
 package dev.gyre.stream.node;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.gyre.core.Problem;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.JobPhase;
-import dev.gyre.stream.control.Operation;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.handle.JobStatus;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The status of a job, as {@link JobStatus} describes it. Its JSON is that of {@link Answer.Standing} with further fields,
@@ -38,34 +38,12 @@ public record StatusRecord(
         boolean isRescaling,
         boolean isSnapshotOverdue,
         Optional<String> failure,
-        List<ProgramStatus> programs)
+        List<ProgramStatus> programs,
+        List<Problem> findings)
         implements JobStatus {
 
-    /** Returns the status that a node knows now. */
-    static StatusRecord of(JobNode job) {
-        var standing = job.standing("status");
-        var state = job.state();
-        boolean isCurrent = job.hasQuorum();
-        return new StatusRecord(
-                standing.request(),
-                standing.phase(),
-                standing.generation(),
-                standing.version(),
-                standing.workers(),
-                standing.alive(),
-                standing.operation(),
-                standing.snapshot(),
-                standing.notices(),
-                job.sources(),
-                state.desiredWorkers().filter(desired -> isCurrent),
-                standing.workers().stream().map(job::nameOf).toList(),
-                standing.alive().stream().map(job::nameOf).toList(),
-                job.leader(),
-                isCurrent,
-                isCurrent && state.operation().orElse(null) instanceof Operation.Rescaling,
-                job.isSnapshotOverdue(),
-                state.stoppedBy().filter(reason -> standing.phase() == JobPhase.SUSPENDED),
-                isCurrent ? ProgramStatus.all(state) : List.of());
+    Answer.Standing standing() {
+        return new Answer.Standing(request, phase, generation, version, workers, alive, operation, snapshot, notices);
     }
 
     /** Returns whether the job has completed, is suspended or has failed permanently. */
@@ -73,19 +51,18 @@ public record StatusRecord(
         return hasQuorum && (phase == JobPhase.SUSPENDED || phase == JobPhase.COMPLETE || failure.isPresent());
     }
 
-    /** Returns a copy with a notice about a failure. A permanent one makes the other notices obsolete. */
-    public StatusRecord withFailure(String notice, boolean isPermanent) {
-        var others = isPermanent ? Stream.<String>empty() : notices.stream();
+    /** Returns a copy with a permanent failure, which makes the other findings obsolete. */
+    public StatusRecord withFailure(String notice) {
         return new StatusRecord(
                 request,
-                isPermanent && phase != JobPhase.COMPLETE ? JobPhase.SUSPENDED : phase,
+                phase != JobPhase.COMPLETE ? JobPhase.SUSPENDED : phase,
                 generation,
                 version,
                 workers,
                 alive,
                 operation,
                 snapshot,
-                Stream.concat(others, Stream.of(notice)).distinct().toList(),
+                List.of(notice),
                 sources,
                 desiredWorkers,
                 workerNodes,
@@ -94,7 +71,8 @@ public record StatusRecord(
                 hasQuorum,
                 isRescaling,
                 isSnapshotOverdue,
-                isPermanent ? Optional.of(notice) : failure,
-                programs);
+                Optional.of(notice),
+                programs,
+                List.of(JobProblem.JOB_FAILED.problem(notice)));
     }
 }

@@ -1,6 +1,7 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Timer;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
@@ -17,6 +18,7 @@ import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.PartitionId;
 import dev.gyre.stream.control.ProgramDescription;
@@ -310,24 +312,24 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
     }
 
     /** Returns the notices of the operators, and of a restore that takes long, for the job's status. */
-    List<String> notices() {
+    List<Problem> notices() {
         updateNotices();
-        var texts = new ArrayList<>(notices.texts());
+        var findings = new ArrayList<>(notices.findings());
         if (worker != null) {
-            texts.addAll(discovery.notices());
+            findings.addAll(discovery.notices());
         }
         programCheck
                 .obstacle()
-                .ifPresent(why -> texts.add(
-                        "node " + node.nodeId() + " gets no work until it can use its location of snapshots: " + why));
+                .ifPresent(why -> findings.add(
+                        JobProblem.SNAPSHOT_LOCATION_UNUSABLE.problem("node " + node.nodeId() + " gets no work until it can use its location of snapshots: " + why)));
         restoringSinceNanos.ifPresent(since -> {
             var elapsed = Duration.ofNanos(node.nowNanos() - since);
             if (elapsed.compareTo(NOTABLE_RESTORE) >= 0) {
-                texts.add("node " + node.nodeId() + " has been restoring its state from a snapshot for "
-                        + elapsed.toSeconds() + " s, and processes no records until it is done");
+                findings.add(JobProblem.RESTORE_SLOW.problem("node " + node.nodeId() + " has been restoring its state from a snapshot for "
+                        + elapsed.toSeconds() + " s, and processes no records until it is done"));
             }
         });
-        return texts;
+        return findings;
     }
 
     private void updateNotices() {

@@ -7,9 +7,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
@@ -17,13 +19,17 @@ import dev.gyre.stream.query.QueryMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The routes of a node of release 0.2.0, which knows only their equivalent messages. */
-record EarlierNodes(Connection connection) {
+/**
+ * The translation for nodes of earlier releases, and the only place that decides by the text of their messages. An
+ * instance provides the routes of a node of release 0.2.0, which knows only their equivalent messages.
+ */
+public record EarlierNodes(Connection connection) {
     private static final JsonRecords<JobControl> CONTROLS = JsonRecords.of(JobControl.class);
     private static final JsonRecords<Request> REQUESTS = JsonRecords.of(Request.class);
 
@@ -85,7 +91,7 @@ record EarlierNodes(Connection connection) {
                         ? RouteReply.json(
                                 answer.path("type").asText().equals("done") ? RouteReply.OK : RouteReply.CONFLICT,
                                 answer)
-                        : RouteReply.of(new Answer.Done(id, "the job has carried out the request"));
+                        : RouteReply.of(new Answer.Done(id, "the job has carried out the request"), Optional.empty());
             }
         };
     }
@@ -105,6 +111,7 @@ record EarlierNodes(Connection connection) {
                             "snapshot",
                             "operation",
                             "notices",
+                            "findings",
                             "sources",
                             "desiredWorkers",
                             "leader",
@@ -134,7 +141,28 @@ record EarlierNodes(Connection connection) {
             List.of("isRescaling", "isSnapshotOverdue")
                     .forEach(field -> status.putIfAbsent(field, status.booleanNode(false)));
             status.putIfAbsent("hasQuorum", status.booleanNode(true));
+            var findings = status.arrayNode();
+            for (var notice : status.path("notices")) {
+                findings.addObject().put("code", Problem.UNCLASSIFIED).put("text", notice.asText());
+            }
+            status.putIfAbsent("findings", findings);
         }
         return json;
+    }
+
+    /** Returns whether the server is a {@code JobServer} of release 0.2.0. */
+    public static boolean lacksPrefix(RouteReply reply) {
+        return reply.status() == RouteReply.NOT_FOUND
+                && Replies.parse(reply.body())
+                        .path("reason")
+                        .asText()
+                        .startsWith("no endpoint at \"" + JobRoutes.PREFIX + "/");
+    }
+
+    /** Returns the code of an answer of a release before 0.4.0, if clients have to tell it from others. */
+    static Optional<String> codeOf(Answer answer) {
+        return answer instanceof Answer.Refused refused && refused.reason().startsWith("a savepoint is being written")
+                ? Optional.of(JobProblem.SAVEPOINT_IN_PROGRESS.id())
+                : Optional.empty();
     }
 }

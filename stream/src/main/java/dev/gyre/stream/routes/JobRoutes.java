@@ -129,7 +129,7 @@ public final class JobRoutes {
             new Route(
                     "/metrics",
                     Kind.READ,
-                    query -> metrics((job, all) -> RouteReply.of(PROMETHEUS, PrometheusText.of(all)))),
+                    query -> metrics((job, all) -> RouteReply.of(PROMETHEUS, PrometheusText.of(all, job.latestFindings())))),
             new Route("/metrics.json", Kind.READ, query -> metrics((job, all) -> RouteReply.json(OK, all.toJson()))),
             new Route("/metrics.svg", Kind.READ, query -> metrics((job, all) -> RouteReply.of(SVG, job.draw(all)))),
             new Route("/history", Kind.READ, query -> diagnosis(Diagnosis::withoutDetails)),
@@ -237,8 +237,8 @@ public final class JobRoutes {
         return future.thenApply(outcome -> RouteReply.of(outcome, success));
     }
 
-    private static CompletableFuture<RouteReply> reply(CompletableFuture<Answer> future) {
-        return future.thenApply(RouteReply::of);
+    private static CompletableFuture<RouteReply> reply(MountedJob job, CompletableFuture<Answer> future) {
+        return future.thenApply(answer -> RouteReply.of(answer, job.handle().problemOf(answer)));
     }
 
     private static Call status(Function<NodeHandle, CompletableFuture<Outcome<StatusRecord>>> request) {
@@ -272,7 +272,7 @@ public final class JobRoutes {
     private static Call ask(Function<String, Request> request) {
         return new Call(
                 id -> Optional.of(new JobMessage.Asked(request.apply(id))),
-                job -> reply(job.handle().ask(request)));
+                job -> reply(job, job.handle().ask(request)));
     }
 
     private static Call rescale(QueryParameters query) throws BadRequest {
@@ -307,7 +307,7 @@ public final class JobRoutes {
                 }
                 yield Call.of(
                         new JobControl.RescaleOnto(nodes),
-                        job -> reply(job.handle().rescaleOnto(nodes)));
+                        job -> reply(job, job.handle().rescaleOnto(nodes)));
             }
         };
     }
@@ -315,12 +315,12 @@ public final class JobRoutes {
     private static Call savepoint(QueryParameters query) throws BadRequest {
         var place = place(query, "POST /savepoint: folder must be the absolute path of a new folder, or a URL");
         return Call.of(
-                new JobMessage.JobSavepoint(place), job -> reply(job.handle().savepointAt(place)));
+                new JobMessage.JobSavepoint(place), job -> reply(job, job.handle().savepointAt(place)));
     }
 
     private static Call deleteSavepoint(QueryParameters query) throws BadRequest {
         var place = place(query, "POST /delete-savepoint: folder must be the absolute path or the URL of a savepoint");
-        return new Call(id -> Optional.empty(), job -> reply(job.handle().deleteSavepointAt(place)));
+        return new Call(id -> Optional.empty(), job -> reply(job, job.handle().deleteSavepointAt(place)));
     }
 
     private static String place(QueryParameters query, String rule) throws BadRequest {

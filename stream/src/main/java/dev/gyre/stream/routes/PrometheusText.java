@@ -1,8 +1,10 @@
 package dev.gyre.stream.routes;
 
 import dev.gyre.core.Monitoring;
+import dev.gyre.core.Problem;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.monitor.JobMeters;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -23,8 +25,8 @@ public final class PrometheusText implements Monitoring {
     }
 
     /** Returns the meters of a job, with the names that they have in a cluster. */
-    static String of(JobMetrics metrics) {
-        return of(text -> new JobMeters(text, metrics.job()).update(metrics));
+    static String of(JobMetrics metrics, List<Problem> findings) {
+        return of(text -> new JobMeters(text, metrics.job()).update(metrics, findings));
     }
 
     /** Returns the meters that {@code source} sets. */

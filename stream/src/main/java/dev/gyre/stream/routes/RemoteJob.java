@@ -5,10 +5,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.stream.handle.JobStatus;
 import dev.gyre.stream.metrics.JobMetrics;
+import dev.gyre.stream.node.AnswerCodes;
+import dev.gyre.stream.node.JobMessage.Answered;
 import dev.gyre.stream.node.NodeHandle;
 import dev.gyre.stream.node.StatusRecord;
 import dev.gyre.stream.query.Query;
@@ -29,6 +33,7 @@ public final class RemoteJob implements JobHandle {
 
     private final Connection connection;
     private final Optional<String> name;
+    private final AnswerCodes codes = new AnswerCodes();
 
     /** Creates a client for the job with the given name, or for the server's default job. */
     public RemoteJob(Connection connection, Optional<String> name) {
@@ -76,12 +81,12 @@ public final class RemoteJob implements JobHandle {
     }
 
     /** Requests a change. Unlike an {@link Answer}, an unknown outcome says what has happened. */
-    public CompletableFuture<Outcome<Answer>> change(JobRoute route) {
+    public CompletableFuture<Outcome<Answered>> change(JobRoute route) {
         return request(route, Replies::answer);
     }
 
     private CompletableFuture<Answer> answer(JobRoute route) {
-        return change(route).thenApply(outcome -> NodeHandle.answer(route.method() + " " + route.path(), outcome));
+        return change(route).thenApply(outcome -> codes.remember(Answered.of(route.method() + " " + route.path(), outcome)));
     }
 
     /** Requests the whole status, of which {@link JobStatus} shows a part. */
@@ -112,7 +117,7 @@ public final class RemoteJob implements JobHandle {
     @Override
     public CompletableFuture<Answer> rescale(int workers) {
         return workers < 1
-                ? completedFuture(new Answer.Refused("POST /rescale", "a job needs at least 1 worker, not " + workers))
+                ? completedFuture(codes.remember(Answered.refused("POST /rescale", JobProblem.INVALID_WORKER_COUNT.problem("a job needs at least 1 worker, not " + workers))))
                 : answer(JobRoute.post("/rescale").with("workers", workers));
     }
 
@@ -150,5 +155,10 @@ public final class RemoteJob implements JobHandle {
     public <T> CompletableFuture<Outcome<QueryResult<T>>> query(Query<T> query) {
         return request(JobRoute.of((QueryMessage.JobQuery) query.toRequest()), Replies::query)
                 .thenApply(query::resultOf);
+    }
+
+    @Override
+    public Optional<Problem> problemOf(Answer answer) {
+        return codes.problemOf(answer);
     }
 }

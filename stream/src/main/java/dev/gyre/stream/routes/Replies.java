@@ -8,8 +8,8 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.json.JsonRecords;
-import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.metrics.JobMetrics;
+import dev.gyre.stream.node.JobMessage.Answered;
 import dev.gyre.stream.node.StatusRecord;
 import dev.gyre.stream.query.QueryMessage;
 import java.nio.charset.StandardCharsets;
@@ -23,8 +23,12 @@ public final class Replies {
     private Replies() {}
 
     /** Returns the answer to a change, or the error of a request that the job has not answered. */
-    public static Outcome<Answer> answer(RouteReply reply) {
-        return decode(reply, json -> RouteReply.ANSWERS.decode(bytes(json)));
+    public static Outcome<Answered> answer(RouteReply reply) {
+        return decode(reply, json -> {
+            var answer = RouteReply.ANSWERS.decode(bytes(json));
+            var code = Optional.ofNullable(parse(json).path("problem").textValue());
+            return new Answered(answer, code.or(() -> EarlierNodes.codeOf(answer)));
+        });
     }
 
     public static Outcome<StatusRecord> status(RouteReply reply) {

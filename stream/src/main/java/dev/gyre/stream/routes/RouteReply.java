@@ -1,14 +1,15 @@
 package dev.gyre.stream.routes;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.control.Answer;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -49,8 +50,9 @@ public record RouteReply(int status, String contentType, String body, SortedMap<
     }
 
     /** Returns the job's answer as JSON, with the matching status code. */
-    static RouteReply of(Answer answer) {
-        JsonNode json = ANSWERS.toTree(answer);
+    static RouteReply of(Answer answer, Optional<Problem> reason) {
+        var json = ANSWERS.toTree(answer);
+        reason.ifPresent(problem -> json.put("problem", problem.code()));
         return switch (answer) {
             case Answer.Done done -> json(OK, json);
             case Answer.Standing standing -> json(OK, json);

@@ -13,7 +13,4 @@ import java.util.List;
  * @param findings their warnings, and those that the engine derives from their status
  */
 public record SourceSample(int partitions, int unreachable, Lag lag, List<Problem> findings) {
-    public List<String> warnings() {
-        return findings.stream().map(Problem::text).toList();
-    }
 }

@@ -146,7 +146,7 @@ final class SimulatedJob {
         var node = run.nodeIds().get(turn % run.nodeIds().size());
         client.call(node, new JobMessage.Asked(new Request.Status("status")), POLL_INTERVAL)
                 .whenDone(outcome -> {
-                    if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing))) {
+                    if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing, var problem))) {
                         status = Optional.of(standing);
                     }
                     if (isIn(JobPhase.COMPLETE) || isIn(JobPhase.SUSPENDED)) {

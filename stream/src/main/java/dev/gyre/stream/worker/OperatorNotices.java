@@ -62,10 +62,6 @@ public final class OperatorNotices {
         return findings(board.share(workerId, latest));
     }
 
-    public List<String> texts() {
-        return findings().stream().map(Problem::text).toList();
-    }
-
     private void log() {
         latest.forEach(entry -> entry.notice().slowest().ifPresent(local -> logWaiting(entry.operator(), local)));
         for (var entry : latest) {

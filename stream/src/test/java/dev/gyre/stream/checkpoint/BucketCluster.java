@@ -1,6 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultKind;
@@ -16,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** A simulated cluster of three nodes, which starts with empty disks and loses them when its run ends. */
@@ -95,7 +97,9 @@ final class BucketCluster {
     }
 
     String notices() {
-        return String.join("\n", Objects.requireNonNull(status().notices()));
+        return Objects.requireNonNull(status().findings()).stream()
+                    .map(Problem::toString)
+                    .collect(Collectors.joining("\n"));
     }
 
     /** Gives a program to the nodes that start from now on. */

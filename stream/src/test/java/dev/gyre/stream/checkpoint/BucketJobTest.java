@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.Outcome;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.testsupport.Slow;
@@ -58,7 +59,7 @@ class BucketJobTest {
 
     @Test
     void overdueSnapshotIsReportedUntilOneCommits() {
-        var overdue = "has committed no snapshot for more than 60 s";
+        var overdue = JobProblem.SNAPSHOT_OVERDUE.id();
         var last = run(world.jobIn("a"), 75, cluster -> {
             cluster.at(4, () -> world.buckets.refuse(request -> true));
             cluster.at(60, () -> assertThat(cluster.notices()).doesNotContain(overdue));
@@ -122,7 +123,7 @@ class BucketJobTest {
             cluster.at(12, () -> world.feed(30));
             cluster.at(16, () -> {
                 world.assertExact();
-                assertThat(cluster.notices()).contains("n1 gets no work until it can use its location", "b/job-count");
+                assertThat(cluster.notices()).contains(JobProblem.SNAPSHOT_LOCATION_UNUSABLE.id(), "n1", "b/job-count");
                 world.buckets.refuse(request -> false);
             });
         });
@@ -140,13 +141,13 @@ class BucketJobTest {
                 world.feed(30);
             });
             cluster.at(7, () -> {
-                assertThat(cluster.notices()).contains("the job is suspended", "is fenced", "its own prefix");
+                assertThat(cluster.notices()).contains(JobProblem.JOB_FAILED.id(), "is fenced", "its own prefix");
                 cluster.simulation()
                         .client(JobControl.class)
                         .call("n1", new JobControl.ResumeJob(), Duration.ofSeconds(1));
             });
         });
-        assertThat(old.notices()).contains("is fenced").doesNotContain("suspended");
+        assertThat(old.notices()).contains(JobProblem.SNAPSHOT_POINTER_BLOCKED.id()).doesNotContain(JobProblem.JOB_FAILED.id());
         assertThat(world.committed()).isEqualTo(60);
     }
 
@@ -176,7 +177,7 @@ class BucketJobTest {
         run(world.jobIn("a"), 24, cluster -> {
             cluster.at(4, () -> cluster.restartAll(world.jobIn("taken")));
             cluster.at(12, () -> {
-                assertThat(cluster.notices()).contains("s3://bucket/taken/job-count belongs to cluster");
+                assertThat(cluster.notices()).contains(JobProblem.SNAPSHOT_POINTER_BLOCKED.id(), "s3://bucket/taken/job-count");
                 cluster.restartAll(world.jobIn("a"));
                 world.feed(30);
             });
@@ -195,7 +196,7 @@ class BucketJobTest {
                 world.feed(30);
             });
             cluster.at(14, () -> {
-                assertThat(cluster.notices()).contains("can be read in neither place", "a/job-count");
+                assertThat(cluster.notices()).contains(JobProblem.SNAPSHOT_UNREADABLE.id(), "a/job-count");
                 world.buckets.refuse(request -> false);
             });
         });
@@ -238,7 +239,7 @@ class BucketJobTest {
                 .client(JobMessage.class)
                 .call("n1", new JobMessage.JobSavepoint(url), Duration.ofSeconds(2))
                 .whenDone(outcome -> {
-                    if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(var answer))) {
+                    if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(var answer, var problem))) {
                         answers.add(answer);
                     }
                 });

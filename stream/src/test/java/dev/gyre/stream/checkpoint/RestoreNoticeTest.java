@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.snapshot.MemoryBuckets;
@@ -15,10 +16,10 @@ import org.junit.jupiter.api.Test;
 
 @Slow
 class RestoreNoticeTest {
-    private static final String NOTICE = "has been restoring its state";
+    private static final String NOTICE = JobProblem.RESTORE_SLOW.id();
 
     private static String notices(LocalJob running) {
-        return running.status().join().toString();
+        return running.fetchStatus().join().orThrow().findings().toString();
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.gyre.stream.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.control.ControlInput.ProposalOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ abstract class Coordinating {
     final List<ControlEntry> proposed = new ArrayList<>();
     final List<Answer> answers = new ArrayList<>();
     final List<String> notices = new ArrayList<>();
+    private final List<Request> asked = new ArrayList<>();
     boolean commits = true;
     long nowSeconds;
 
@@ -77,6 +79,7 @@ abstract class Coordinating {
     }
 
     final void ask(Request request) {
+        asked.add(request);
         step(new ControlInput.Requested(request));
     }
 
@@ -95,5 +98,13 @@ abstract class Coordinating {
             alive(alive);
             step(new ControlInput.Tick());
         }
+    }
+
+    /** Returns the codes of the requests that were refused or aborted, in the order in which they were made. */
+    final List<String> codes() {
+        return asked.stream()
+                .flatMap(request -> state.request(request.id()).flatMap(known -> known.problem(request)).stream())
+                .map(Problem::code)
+                .toList();
     }
 }

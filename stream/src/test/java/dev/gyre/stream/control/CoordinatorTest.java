@@ -2,6 +2,7 @@ package dev.gyre.stream.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.control.ControlInput.ProposalOutcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,7 +119,7 @@ class CoordinatorTest extends Coordinating {
         }
         assertThat(answers).isEmpty();
         waitSeconds(31, 1, 2);
-        assertThat(answers).containsExactly(new Answer.Failed("slow", "it took longer than PT30S"));
+        assertThat(codes()).containsExactly(JobProblem.SNAPSHOT_ABORTED.id());
     }
 
     @Test
@@ -139,13 +140,14 @@ class CoordinatorTest extends Coordinating {
         alive(3);
         ask(new Request.RescaleOnto("move", List.of(3)));
         waitSeconds(20, 1, 2, 3);
-        assertThat(notices).hasSize(1).first().asString().contains("a rescale takes longer than PT10S");
+        assertThat(notices).hasSize(1).first().asString().contains(JobProblem.RESCALE_SLOW.id(), "PT10S");
         assertThat(state.operation()).isPresent();
         ask(new Request.CancelRescale("enough"));
         assertThat(answers)
                 .contains(
                         new Answer.Failed("move", "cancelled by a user"),
                         new Answer.Done("enough", "cancelled the rescale to version 2"));
+        assertThat(codes()).containsExactly(JobProblem.RESCALE_ABORTED.id());
         assertThat(state.generation()).isEqualTo(2);
     }
 
@@ -168,6 +170,7 @@ class CoordinatorTest extends Coordinating {
                         new Answer.Refused("who", "worker 5 is unknown"),
                         new Answer.Refused("up", "the job is neither suspended nor complete"),
                         new Answer.Refused("what", "no rescale is under way"));
+        assertThat(codes()).containsExactly(JobProblem.INVALID_WORKER_COUNT.id(), JobProblem.TOO_FEW_WORKERS.id(), JobProblem.INVALID_WORKER_COUNT.id(), JobProblem.INVALID_WORKER_COUNT.id(), JobProblem.WORKER_UNAVAILABLE.id(), JobProblem.JOB_NOT_STOPPED.id(), JobProblem.NO_RESCALE_IN_PROGRESS.id());
         assertThat(proposed).hasSize(7).allMatch(ControlEntry.Settle.class::isInstance);
     }
 
@@ -179,7 +182,7 @@ class CoordinatorTest extends Coordinating {
         assertThat(answers).isEmpty();
         state.apply(proposed.getFirst());
         step(new ControlInput.StateChanged());
-        assertThat(answers).containsExactly(new Answer.Refused("up", "the job is neither suspended nor complete"));
+        assertThat(answers).singleElement().isInstanceOf(Answer.Refused.class);
         state.apply(new ControlEntry.Suspend(1, 1, 1, "stop"));
         state.apply(new ControlEntry.CommitSnapshot(
                 1, 1, List.of(new SnapshotPart(1, "a", 1, 1), new SnapshotPart(2, "b", 1, 1))));
@@ -230,6 +233,7 @@ class CoordinatorTest extends Coordinating {
             ask(new Request.SnapshotNow("s" + i));
         }
         assertThat(answers).hasSize(2).allMatch(Answer.Refused.class::isInstance);
+        assertThat(codes()).containsExactly(JobProblem.JOB_QUEUE_FULL.id(), JobProblem.JOB_QUEUE_FULL.id());
     }
 
     @Test
@@ -338,7 +342,7 @@ class CoordinatorTest extends Coordinating {
         report(2, new Report.Shown(1, 1));
         assertThat(state.phase()).isEqualTo(JobPhase.COMPLETE);
         ask(new Request.SnapshotNow("s"));
-        assertThat(answers).containsExactly(new Answer.Refused("s", "the job is complete"));
+        assertThat(codes()).containsExactly(JobProblem.JOB_COMPLETE.id());
     }
 
     @Test
@@ -365,5 +369,18 @@ class CoordinatorTest extends Coordinating {
                         Optional.empty(),
                         Optional.empty(),
                         List.of()));
+    }
+
+    @Test
+    void storedRefusalKeepsItsCodeAndOneOfAnEarlierReleaseItsText() {
+        run();
+        ask(new Request.Resume("new"));
+        state.apply(new ControlEntry.Settle("old", false, "not on workers [1]"));
+
+        state.restore(state.encode());
+
+        assertThat(codes()).containsExactly(JobProblem.JOB_NOT_STOPPED.id());
+        assertThat(state.request("old").orElseThrow().problem(new Request.Resume("old")))
+                .contains(Problem.unclassified("not on workers [1]"));
     }
 }

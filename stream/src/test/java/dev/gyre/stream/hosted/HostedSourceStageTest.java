@@ -155,7 +155,7 @@ class HostedSourceStageTest {
         readAfter(1);
 
         assertThat(reachedSecond).isEqualTo(100);
-        assertThat(stage.sample().warnings()).singleElement().asString().contains("\"slow\"");
+        assertThat(stage.sample().findings()).singleElement().asString().contains("\"slow\"");
     }
 
     @Test

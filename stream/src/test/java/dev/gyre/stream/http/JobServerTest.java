@@ -3,6 +3,7 @@ package dev.gyre.stream.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.JobProblem;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -75,15 +76,15 @@ class JobServerTest {
     @Test
     void suspendedJobStandsStillUntilItIsResumed() throws Exception {
         try (var job = ServedJob.start()) {
-            assertThat(job.refused("/resume")).contains("neither suspended nor complete");
+            assertThat(job.refused("/resume")).contains(JobProblem.JOB_NOT_STOPPED.id());
             job.done("/suspend");
             assertThat(job.status().phase()).isEqualTo(JobPhase.SUSPENDED);
             assertThat(job.done("/suspend")).contains("is suspended already");
-            assertThat(job.refused("/snapshot")).contains("the job is suspended");
+            assertThat(job.refused("/snapshot")).contains(JobProblem.JOB_SUSPENDED.id());
             assertThat(job.refused("/rescale?workers=2")).contains("resume it first");
             job.done("/resume");
             job.endsExactly();
-            assertThat(job.refused("/suspend")).contains("the job is complete");
+            assertThat(job.refused("/suspend")).contains(JobProblem.JOB_COMPLETE.id());
         }
     }
 

@@ -12,6 +12,7 @@ import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sources;
+import dev.gyre.stream.routes.Replies;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -177,7 +178,9 @@ final class ServedJob implements AutoCloseable {
 
     /** Requests a change, and asserts that the job refuses it. */
     String refused(String path) throws IOException, InterruptedException {
-        return ((Answer.Refused) answer(post(path), 409)).reason();
+        var response = post(path);
+        assertThat(answer(response, 409)).isInstanceOf(Answer.Refused.class);
+        return Replies.parse(response.body()).path("problem").asText();
     }
 
     static Answer answer(HttpResponse<String> response, int status) {

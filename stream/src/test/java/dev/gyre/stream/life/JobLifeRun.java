@@ -309,7 +309,7 @@ final class JobLifeRun {
         for (int node : nodes) {
             client.call(Processes.name(node), new JobMessage.Asked(new Request.Status("s" + ++requests)), SOON)
                     .whenDone(outcome -> {
-                        if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing))) {
+                        if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing, var problem))) {
                             told.add(standing);
                         }
                     });
@@ -338,9 +338,9 @@ final class JobLifeRun {
         var node = Processes.name(nodes.get(run.random().nextInt(nodes.size())));
         client.call(node, new JobMessage.Asked(request), PATIENCE).whenDone(outcome -> {
             switch (outcome) {
-                case Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Done done)) -> then.run();
-                case Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Refused refused)) -> then.run();
-                case Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Failed failed)) -> {
+                case Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Done done, var problem)) -> then.run();
+                case Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Refused refused, var problem)) -> then.run();
+                case Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Failed failed, var problem)) -> {
                     doing += "; " + failed.reason();
                     run.after(SOON, () -> ask(anew, then));
                 }

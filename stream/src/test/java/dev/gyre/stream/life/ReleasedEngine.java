@@ -25,6 +25,7 @@ public final class ReleasedEngine extends URLClassLoader {
     private static final List<Map.Entry<String, String>> ADAPTATIONS = List.of(
             Map.entry("import " + STREAM + "node.Deployment;", ""),
             Map.entry(" ? Deployment.LOCAL : Deployment.CLUSTER", ""),
+            Map.entry(", var problem)", ")"),
             Map.entry("JobNodeSettings", "JobSettings"),
             Map.entry(STREAM + "node.", STREAM + "worker."),
             Map.entry(STREAM + "transport.", STREAM + "worker."),

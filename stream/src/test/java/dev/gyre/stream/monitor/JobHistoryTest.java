@@ -3,8 +3,10 @@ package dev.gyre.stream.monitor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.control.CommittedSnapshot;
+import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.exchange.Assignment;
 import java.util.List;
@@ -12,18 +14,21 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class JobHistoryTest {
+    /** The entry matters only if it breaks a generation. */
+    private static final ControlEntry ANY_ENTRY = new ControlEntry.NameCluster("a");
+
     private final JobHistory history = new JobHistory("job", new ControlState(2), 0, () -> 0);
 
     private void start(long generation) {
         var assignment = Assignment.of(generation, 2, List.of(0));
-        history.decided(
+        history.decided(ANY_ENTRY, 
                 new Decision.GenerationStarted(generation, assignment, List.of(), List.of(), Optional.empty()), 0);
     }
 
     private void snapshot(boolean isForUpgrade) {
         var operation = new Operation.Snapshot(1, 1, List.of(0), List.of(), List.of(), isForUpgrade, Optional.empty());
-        history.decided(new Decision.SnapshotBegun(1, operation), 0);
-        history.decided(
+        history.decided(ANY_ENTRY, new Decision.SnapshotBegun(1, operation), 0);
+        history.decided(ANY_ENTRY, 
                 new Decision.SnapshotCommitted(new CommittedSnapshot(1, 1, 1, List.of(), List.of(), List.of())), 0);
     }
 
@@ -42,5 +47,15 @@ class JobHistoryTest {
         snapshot(false);
         start(4);
         assertThat(recoveries()).isEqualTo(2);
+    }
+
+    @Test
+    void brokenGenerationHasTheCodeOfItsCause() {
+        history.decided(new ControlEntry.WorkerLost(0, 1), new Decision.GenerationBroken(1, "why"), 0);
+        history.decided(new ControlEntry.RevertUpgrade(2, "why"), new Decision.GenerationBroken(2, "why"), 0);
+
+        assertThat(history.events().with(Clues.NONE).withoutDetails().failures())
+                .map(failure -> failure.problem().orElseThrow())
+                .containsExactly(JobProblem.PROGRAM_REFUSED.id(), JobProblem.WORKER_LOST.id());
     }
 }

@@ -40,11 +40,11 @@ class JobLogTest {
                         "INFO n0: generation 1 starts on [n0] from the beginning",
                         "INFO n0: rescaling from [n0] to [n0, n1]",
                         "INFO n0: rescaled to [n0, n1]",
-                        "WARN n0: node n1 is lost: it has stopped sending heartbeats",
+                        "WARN n0: node n1 is lost: it has stopped sending heartbeats [worker-lost]",
                         "INFO n0: generation 1 has ended: worker 1 is lost",
                         "WARN n0: node n1 gets no work, because it runs another program: the number of key groups is 16"
                                 + " there, but 8 in the job. The job switches to that program when more than half"
-                                + " of the nodes have it",
+                                + " of the nodes have it [program-differs]",
                         "INFO n0: generation 2 starts on [n0] from the beginning",
                         "INFO n0: node n1 has left");
     }

@@ -2,6 +2,7 @@ package dev.gyre.stream.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.metrics.WorkerMetrics;
 import java.util.List;
@@ -29,7 +30,7 @@ class MetricsBoardTest {
             board.checkSilence(List.of(0, 1), second * SECOND);
         }
 
-        assertThat(board.silenceNotices()).singleElement().asString().startsWith("worker 1 has not reported");
+        assertThat(board.silenceNotices()).singleElement().asString().contains(JobProblem.WORKER_BLOCKED.id(), "worker 1");
         assertThat(board.sources()).extracting(SourceStatus::recordsPerSecond).containsExactly(100.0);
         assertThat(board.measurements().workers())
                 .extracting(WorkerMetrics::busy)

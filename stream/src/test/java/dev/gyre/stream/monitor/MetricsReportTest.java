@@ -2,11 +2,14 @@ package dev.gyre.stream.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.monitor.MetricsReport.Warning;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -28,18 +31,20 @@ class MetricsReportTest {
     }
 
     @Test
-    void warningsOfOneSourceAreBoundedWithoutHidingThoseOfAnother() {
+    void warningsAreBoundedWithoutHidingThoseOfAnotherSourceOrCode() {
         var many = IntStream.range(0, 26)
-                .mapToObj(i -> new Warning("files", (char) ('a' + i) + ".log was truncated", 0))
+                .mapToObj(i -> new Warning("files", OperatorProblem.INPUT_FILE_TRUNCATED.problem((char) ('a' + i) + ".log was truncated"), 0))
                 .toList();
         var notices = MetricsReport.sum(List.of(
                         MetricsReport.of(List.of(), many),
-                        MetricsReport.of(List.of(), List.of(new Warning("table", "a row is ahead", 0)))))
+                        MetricsReport.of(List.of(), List.of(new Warning("table", "a row is ahead", 0, Optional.empty()),
+                                new Warning("files", OperatorProblem.ROTATED_FILE_LOST.problem("z.log"), 0)))))
                 .notices();
         assertThat(notices)
-                .hasSize(11)
+                .hasSize(12)
                 .endsWith(
-                        "source \"files\": j.log was truncated (and 16 more like it)",
-                        "source \"table\": a row is ahead");
+                        OperatorProblem.INPUT_FILE_TRUNCATED.problem("source \"files\": j.log was truncated (and 16 more like it)"),
+                        Problem.unclassified("source \"table\": a row is ahead"),
+                        OperatorProblem.ROTATED_FILE_LOST.problem("source \"files\": z.log"));
     }
 }

@@ -10,8 +10,10 @@ import dev.gyre.core.link.LinkMessage;
 import dev.gyre.core.link.Stamp;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Observation;
 import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.control.Report;
@@ -61,7 +63,7 @@ class JobMessageTest {
 
     private static final MetricsReport SOURCES = new MetricsReport(
             List.of(SourceStatus.of("lines", 2, 1, 300, 12.5, Lag.ofBytes(7))),
-            List.of(new MetricsReport.Warning("lines", "a.log was truncated", 1)),
+            List.of(new MetricsReport.Warning("lines", OperatorProblem.INPUT_FILE_TRUNCATED.problem("a.log was truncated"), 1)),
             Optional.of(new Measurements(
                     List.of(new PartitionMetrics(
                             "lines",
@@ -131,7 +133,7 @@ class JobMessageTest {
         REQUESTS.forEach(request -> messages.add(new JobMessage.Asked(request)));
         ANSWERS.forEach(answer -> messages.add(new JobMessage.Answered(answer)));
         messages.add(new JobMessage.Solicited(
-                new Solicitation(3, List.of(0, 1)), Optional.of("slow"), Optional.of(SOURCES)));
+                new Solicitation(3, List.of(0, 1)), Optional.of("slow"), Optional.of(SOURCES), Optional.of("rescale-slow")));
         messages.add(new JobMessage.Woken());
         OBSERVATIONS.forEach(observation -> messages.add(new JobMessage.Observed(2, observation)));
         for (var message : messages) {
@@ -161,13 +163,14 @@ class JobMessageTest {
                 "snapshot 8",
                 false,
                 true,
-                List.of(new ProgramStatus("f", "v2", List.of("n0"), "refused", "why")));
+                List.of(new ProgramStatus("f", "v2", List.of("n0"), "refused", "why")),
+                List.of(JobProblem.SNAPSHOTS_FAILING.problem("no snapshot works")));
         assertThat(json.decode(json.encode(status))).isEqualTo(status);
         var old = "{\"type\":\"job_status_ok\",\"phase\":\"running\",\"workers\":[],\"alive\":[],"
                 + "\"generation\":1,\"version\":1,\"records\":5}";
         assertThat(json.decode(old.getBytes(StandardCharsets.UTF_8)))
                 .isEqualTo(new JobControl.JobStatusOk(
-                        "running", null, List.of(), List.of(), 1, 1, null, 5, null, null, null, null, null, null,
+                        "running", null, List.of(), List.of(), 1, 1, null, 5, null, null, null, null, null, null, null,
                         null));
     }
 

@@ -5,11 +5,13 @@ import static java.util.Objects.requireNonNull;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.operator.plan.JobState;
 import dev.gyre.operator.plan.PeriodicSavepoints;
 import dev.gyre.operator.security.Access;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.node.NodeHandle;
 import dev.gyre.stream.node.StatusRecord;
@@ -66,11 +68,11 @@ public final class JobClient implements PeriodicSavepoints.Store {
     }
 
     /** Reads the notices of one node. Only the node that checks its program knows what holds it up. */
-    private List<String> noticesOf(String node) {
+    private List<Problem> noticesOf(String node) {
         try {
-            return await("status", node, quicklyAt(node).status()).notices();
+            return await("status", node, quicklyAt(node).status()).findings();
         } catch (IOException e) {
-            return List.of(String.valueOf(e.getMessage()));
+            return List.of(JobProblem.JOB_REQUEST_UNDELIVERED.problem(String.valueOf(e.getMessage())));
         }
     }
 
@@ -173,21 +175,22 @@ public final class JobClient implements PeriodicSavepoints.Store {
     public Optional<String> savepoint(String location) throws IOException {
         var failure = change(JobRoute.post("/savepoint").with("folder", location));
         // The other savepoint is usually the same one, which the operator requested before it was restarted.
-        if (failure.filter(reason -> reason.startsWith("a savepoint is being written"))
+        if (failure.filter(reason -> reason.is(JobProblem.SAVEPOINT_IN_PROGRESS))
                 .isPresent()) {
             throw new IOException("the savepoint will be requested again: " + failure.get());
         }
-        return failure;
+        return failure.map(Problem::toString);
     }
 
     /** Deletes a savepoint, if it still exists. Returns the reason if the job refuses that. */
     @Override
     public Optional<String> deleteSavepoint(String location) throws IOException {
         var route = JobRoute.post("/delete-savepoint").with("folder", location);
-        return switch (await("delete-savepoint", contact, at(contact).change(route))) {
+        var answered = await("delete-savepoint", contact, at(contact).change(route));
+        return switch (answered.answer()) {
             case Answer.Done done -> Optional.empty();
-            case Answer.Refused refused -> Optional.of(refused.reason());
-            case Answer.Failed failed -> throw new IOException(failed.reason());
+            case Answer.Refused refused -> answered.reason().map(Problem::toString);
+            case Answer.Failed failed -> throw new IOException(answered.reason().orElseThrow().toString());
             default -> throw new IOException("it is unknown whether " + location + " has been deleted");
         };
     }
@@ -200,11 +203,12 @@ public final class JobClient implements PeriodicSavepoints.Store {
     }
 
     /** Requests a change, and returns the reason if the job has refused or aborted it. */
-    private Optional<String> change(JobRoute route) throws IOException {
-        return switch (await(route.path().substring(1), contact, at(contact).change(route))) {
+    private Optional<Problem> change(JobRoute route) throws IOException {
+        var answered = await(route.path().substring(1), contact, at(contact).change(route));
+        return switch (answered.answer()) {
             case Answer.Done done -> Optional.empty();
-            case Answer.Refused refused -> Optional.of(refused.reason());
-            case Answer.Failed failed -> Optional.of(failed.reason());
+            case Answer.Refused refused -> answered.reason();
+            case Answer.Failed failed -> answered.reason();
             default -> throw new IOException("the outcome of " + route.path().substring(1) + " is unknown");
         };
     }

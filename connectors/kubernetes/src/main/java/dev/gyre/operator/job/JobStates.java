@@ -1,6 +1,7 @@
 package dev.gyre.operator.job;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.core.Problem;
 import dev.gyre.operator.plan.JobState;
 import dev.gyre.stream.node.StatusRecord;
 import java.util.HashMap;
@@ -16,7 +17,7 @@ final class JobStates {
     private JobStates() {}
 
     /** Combines the leader's status, its reply to {@code list_nodes}, and the notices of another node. */
-    static JobState of(StatusRecord status, JsonNode nodes, List<String> otherNotices) {
+    static JobState of(StatusRecord status, JsonNode nodes, List<Problem> otherNotices) {
         var members = new HashSet<String>();
         var groups = nodes.path("groups").valueStream().map(JobStates::members).toList();
         groups.forEach(members::addAll);
@@ -49,8 +50,8 @@ final class JobStates {
                 status.snapshot(),
                 status.generation(),
                 status.version(),
-                Optional.of(String.join("; ", status.notices())).filter(notices -> status.isSnapshotOverdue()),
-                Stream.concat(status.notices().stream(), otherNotices.stream())
+                Optional.of(JobState.describe(status.findings())).filter(notices -> status.isSnapshotOverdue()),
+                Stream.concat(status.findings().stream(), otherNotices.stream())
                         .distinct()
                         .toList());
     }

@@ -1,9 +1,11 @@
 package dev.gyre.operator.plan;
 
+import dev.gyre.core.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * A job as its leader reports it.
@@ -32,7 +34,7 @@ public record JobState(
         long attempt,
         long version,
         Optional<String> stall,
-        List<String> notices) {
+        List<Problem> findings) {
     /** The phases of a job. */
     public enum Phase {
         STARTING,
@@ -44,5 +46,10 @@ public record JobState(
     /** Returns whether the job needs workers. */
     boolean isActive() {
         return phase == Phase.STARTING || phase == Phase.RUNNING;
+    }
+
+    /** Returns findings with their codes, for the message of a condition. */
+    public static String describe(List<Problem> findings) {
+        return findings.stream().map(Problem::toString).collect(Collectors.joining("; "));
     }
 }

@@ -304,7 +304,7 @@ public final class Planner {
                         .flatMap(pod ->
                                 pod.trouble().map(what -> "; the container of pod " + pod.name() + " " + what).stream())
                         .collect(joining())
-                + job.notices().stream().map(notice -> "; " + notice).collect(joining());
+                + job.findings().stream().map(notice -> "; " + notice).collect(joining());
         return progress.canRollBack()
                 ? new Step.RollBack(text)
                 : new Step.Blocked("RolloutStalled", "Correct the spec, because " + text);
@@ -361,7 +361,7 @@ public final class Planner {
         if (seen.generation() > seen.status().settledGeneration()) {
             return Optional.of(new Step.Resume());
         }
-        var notices = String.join("; ", job.notices());
+        var notices = JobState.describe(job.findings());
         return Optional.of(
                 progress.canRollBack()
                         ? new Step.RollBack("the job has failed: " + notices)

@@ -1,5 +1,6 @@
 package dev.gyre.operator.plan;
 
+import dev.gyre.core.Problem;
 import dev.gyre.operator.api.JobStatus;
 import dev.gyre.operator.plan.JobState.Phase;
 import io.fabric8.kubernetes.api.model.Condition;
@@ -61,9 +62,9 @@ public final class Statuses {
                 job.flatMap(JobState::snapshot).orElse(last.snapshot()),
                 job.map(JobState::attempt).orElse(last.attempt()),
                 job.stream()
-                        .flatMap(state -> state.notices().stream())
+                        .flatMap(state -> state.findings().stream())
                         .limit(MAX_NOTICES)
-                        .map(Statuses::shorten)
+                        .map(finding -> new Problem(finding.code(), shorten(finding.text())).toString())
                         .toList(),
                 seen.advice().map(Observation.Advice::reason).orElse(null),
                 last.savepoint(),
@@ -82,7 +83,7 @@ public final class Statuses {
         var summary = step instanceof Step.Settled ? trouble.orElse(summarize(step)) : summarize(step);
         status = with(
                 status, READY, step instanceof Step.Settled && trouble.isEmpty(), summary.reason(), summary.message());
-        var absence = job.map(state -> running ? "" : String.join("; ", state.notices()))
+        var absence = job.map(state -> running ? "" : JobState.describe(state.findings()))
                 .orElseGet(seen::silence);
         status = with(status, AVAILABLE, running, phase, absence);
         if (step instanceof Step.Blocked) {
