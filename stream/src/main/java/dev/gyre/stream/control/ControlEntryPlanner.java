@@ -167,12 +167,24 @@ final class ControlEntryPlanner {
     /** Returns the pause before the next snapshot that no user has requested, or empty if none is planned. */
     private Optional<Duration> snapshotInterval() {
         var regular = settings.snapshotInterval()
-                .or(() -> Optional.of(INTERVAL_FOR_SINKS).filter(interval -> heard.isSnapshotWanted()));
+                .or(() -> Optional.of(INTERVAL_FOR_SINKS).filter(interval -> heard.isSnapshotWanted()))
+                .filter(interval -> !awaitsFinalOutput());
         if (!heard.isSnapshotUrgent()) {
             return regular;
         }
         var urgent = wasLastSnapshotCommitted() ? Duration.ZERO : settings.retryDelay();
         return regular.filter(interval -> interval.compareTo(urgent) < 0).or(() -> Optional.of(urgent));
+    }
+
+    /**
+     * Returns whether the job completes once its sinks have committed the last snapshot. Another snapshot would become
+     * the last one, so a job whose sinks take longer than the interval would never complete.
+     */
+    private boolean awaitsFinalOutput() {
+        return heard.haveEnded()
+                && state.isSnapshotLast()
+                && !state.isRescaledSinceSnapshot()
+                && !heard.haveShown(state.lastCommitted().orElseThrow().snapshot());
     }
 
     /** Returns the time at which the next such snapshot is due, or {@link Long#MAX_VALUE} if none is. */

@@ -22,13 +22,21 @@ abstract class Coordinating {
             2);
 
     final ControlState state = new ControlState(8);
-    final Coordinator coordinator = new Coordinator(state, SETTINGS);
+    final Coordinator coordinator;
     final List<ControlEntry> proposed = new ArrayList<>();
     final List<Answer> answers = new ArrayList<>();
     final List<String> notices = new ArrayList<>();
     private final List<Request> asked = new ArrayList<>();
     boolean commits = true;
     long nowSeconds;
+
+    Coordinating() {
+        this(SETTINGS);
+    }
+
+    Coordinating(ControlSettings settings) {
+        coordinator = new Coordinator(state, settings);
+    }
 
     final ControlOutput step(ControlInput input) {
         return carryOut(coordinator.step(input, Duration.ofSeconds(nowSeconds).toNanos()));
