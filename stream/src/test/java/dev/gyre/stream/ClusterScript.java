@@ -9,9 +9,11 @@ import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.stream.control.Request;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.MembershipAdminMessage;
+import dev.gyre.stream.node.NodeHandle;
 import dev.gyre.testsupport.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -181,6 +183,18 @@ final class ClusterScript {
 
         void send(String node, JobControl request) {
             run.client(JobControl.class).call(node, request, PAUSE);
+        }
+
+        /** Sends a request, and waits for as long as a client of the job would. */
+        Promise<JobMessage> ask(String node, Request request) {
+            return run.client(JobMessage.class).call(node, new JobMessage.Asked(request), NodeHandle.TIMEOUT);
+        }
+
+        /** Returns the codes of the findings at a node. */
+        List<String> codes(String node) {
+            return Objects.requireNonNull(status(node).findings()).stream()
+                    .map(Problem::code)
+                    .toList();
         }
 
         void restartAll(Job job) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.gyre.core.Authorizer;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.NetNode;
@@ -22,6 +23,7 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.stream.handle.JobStatus;
 import dev.gyre.stream.http.JobClient;
@@ -202,11 +204,9 @@ class JobHandleTest {
         assertThat(answer.join()).isInstanceOf(Answer.Done.class);
     }
 
-    private static void assertRefused(CompletableFuture<Answer> answer, String reason) {
-        assertThat(answer.join())
-                .isInstanceOfSatisfying(
-                        Answer.Refused.class,
-                        refused -> assertThat(refused.reason()).contains(reason));
+    private static void assertRefused(JobHandle handle, CompletableFuture<Answer> answer, JobProblem code) {
+        assertThat(answer.join()).isInstanceOf(Answer.Refused.class);
+        assertThat(handle.problemOf(answer.join())).map(Problem::code).contains(code.id());
     }
 
     @ParameterizedTest
@@ -225,14 +225,14 @@ class JobHandleTest {
         assertThat(handle.query(SUM_OF_ODD).join().orThrow().value()).contains(25L);
         assertThat(handle.query(Query.of("total", 1L).value(Long.class)).join()).isInstanceOf(Outcome.Failed.class);
         assertDone(handle.rescaleOnto(List.of("n0")));
-        assertRefused(handle.rescale(2), "only 1");
-        assertRefused(handle.rescale(0), "");
-        assertRefused(handle.rescaleOnto(List.of("n7")), "n7 is not a node of this job");
+        assertRefused(handle, handle.rescale(2), JobProblem.TOO_FEW_WORKERS);
+        assertRefused(handle, handle.rescale(0), JobProblem.INVALID_WORKER_COUNT);
+        assertRefused(handle, handle.rescaleOnto(List.of("n7")), JobProblem.WORKER_UNAVAILABLE);
 
         var saved = folder.resolve("saved & kept");
         assertDone(handle.savepoint(saved));
-        assertRefused(handle.deleteSavepoint(SnapshotLocation.of(folder)), "is not a savepoint");
-        assertRefused(handle.deleteSavepoint(SnapshotLocation.of(saved.resolve("savepoint.json"))), "but a file");
+        assertRefused(handle, handle.deleteSavepoint(SnapshotLocation.of(folder)), JobProblem.SAVEPOINT_LOCATION_UNUSABLE);
+        assertRefused(handle, handle.deleteSavepoint(SnapshotLocation.of(saved.resolve("savepoint.json"))), JobProblem.SAVEPOINT_LOCATION_UNUSABLE);
         assertDone(handle.deleteSavepoint(SnapshotLocation.of(saved)));
         assertThat(folder).isEmptyDirectory();
         assertDone(handle.deleteSavepoint(SnapshotLocation.of(saved)));

@@ -66,9 +66,8 @@ class JobServerTest {
         try (var job = ServedJob.start()) {
             job.done("/rescale?onto=3,1");
             assertThat(job.status().workers()).containsExactly(1, 3);
-            assertThat(job.refused("/rescale?onto=4")).contains("worker 4 is unknown");
-            assertThat(job.refused("/rescale?workers=5"))
-                    .contains("cannot rescale to 5 workers, because only 4 are available");
+            assertThat(job.refused("/rescale?onto=4")).contains(JobProblem.WORKER_UNAVAILABLE.id());
+            assertThat(job.refused("/rescale?workers=5")).isEqualTo(JobProblem.TOO_FEW_WORKERS.id());
             job.endsExactly();
         }
     }
@@ -81,7 +80,7 @@ class JobServerTest {
             assertThat(job.status().phase()).isEqualTo(JobPhase.SUSPENDED);
             assertThat(job.done("/suspend")).contains("is suspended already");
             assertThat(job.refused("/snapshot")).contains(JobProblem.JOB_SUSPENDED.id());
-            assertThat(job.refused("/rescale?workers=2")).contains("resume it first");
+            assertThat(job.refused("/rescale?workers=2")).contains(JobProblem.JOB_SUSPENDED.id());
             job.done("/resume");
             job.endsExactly();
             assertThat(job.refused("/suspend")).contains(JobProblem.JOB_COMPLETE.id());

@@ -133,7 +133,7 @@ final class SimulatedOperator {
         note(step
                 + seen.job()
                         .map(job -> " " + job.phase() + " on " + job.workers() + " of " + job.members() + " "
-                                + job.notices())
+                                + job.findings())
                         .orElse(" " + seen.silence()));
         if (!(step instanceof Step.Action action)) {
             run.after(step instanceof Step.Wait ? WHILE_WAITING : WHILE_IDLE, this::reconcile);
