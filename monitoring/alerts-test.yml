@@ -108,3 +108,16 @@ tests:
           - {labels: '{alertname="GyreJobNeedsMoreNodes"}', value: 1}
           - {labels: '{alertname="GyreRaftNoLeader"}', value: 1}
           - {labels: '{alertname="GyreRaftLeaderUnstable"}', value: 1}
+  - name: a problem of a node is reported with its code, if the node exports one
+    interval: 1m
+    input_series:
+      - {series: 'gyre_problem{node="n0",code="log-damaged"}', values: 1x40}
+      - {series: 'gyre_problem{node="n0",code="disk-stalled"}', values: 0x40}
+      - {series: 'gyre_problems{node="n0"}', values: 1x40}
+      - {series: 'gyre_problems{node="n1"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (node, code) (ALERTS{alertname="GyreNodeHasProblems",alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{node="n0",code="log-damaged"}', value: 1}
+          - {labels: '{node="n1"}', value: 1}

@@ -155,10 +155,10 @@ groups:
           description: "Its /health/ready gives the reasons."
       - alert: GyreNodeHasProblems
         expr: >-
-          gyre_problems > 0
+          gyre_problem > 0 or ignoring (code) gyre_problems > 0
         for: 10m
         labels:
           severity: warning
         annotations:
-          summary: "Node {{ $labels.node }} needs an operator's attention."
-          description: "Its status lists the problems, such as a damaged file, a full store or an expiring certificate."
+          summary: "Node {{ $labels.node }} needs an operator's attention{{ with $labels.code }}: {{ . }}{{ end }}."
+          description: "Its status has the details, and docs/reference/codes.md the remedy. Nodes before release 0.4.0 export no codes."

@@ -225,7 +225,7 @@ public final class AdminCli {
             return EXIT_FAILED;
         } catch (RpcError e) {
             err.println((e.isDefinite() ? "error: " : "outcome unknown, the request may or may not have taken effect: ")
-                    + e.text());
+                    + StatusReport.describe(e.problem()));
             return e.isDefinite() ? EXIT_FAILED : EXIT_UNKNOWN;
         }
     }

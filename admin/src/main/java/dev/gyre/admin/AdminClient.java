@@ -1,8 +1,11 @@
 package dev.gyre.admin;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.GroupRequest;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.replicated.Admin;
@@ -97,6 +100,21 @@ public final class AdminClient implements AutoCloseable {
      */
     public Admin.StatusOk status() {
         return requests.status();
+    }
+
+    /**
+     * Returns the problems in the {@link #status} with their codes, which are those of {@link RaftProblem} and
+     * {@link NodeProblem}. A node of an earlier release has only {@linkplain Problem#UNCLASSIFIED unclassified} ones.
+     *
+     * @throws RpcError if no node reports its status in time, or the credentials are refused
+     * @since 0.4.0
+     */
+    public List<Problem> findings() {
+        return report().findings();
+    }
+
+    GroupRequest.ReportOk report() {
+        return requests.report();
     }
 
     /**

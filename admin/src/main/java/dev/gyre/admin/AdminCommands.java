@@ -64,7 +64,7 @@ final class AdminCommands {
 
     private static Answer statusOf(Cluster node, Invocation run) {
         try (var admin = run.admin(node)) {
-            return new Answer(node.addresses(), new Outcome.Ok<>(admin.status()), livenessOf(admin));
+            return new Answer(node.addresses(), new Outcome.Ok<>(admin.report()), livenessOf(admin));
         } catch (RpcError e) {
             return new Answer(node.addresses(), Outcome.of(e));
         }

@@ -2,6 +2,7 @@ package dev.gyre.admin;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.net.NetClient;
 import dev.gyre.raft.admin.GroupRequest;
@@ -42,6 +43,19 @@ final class Requests implements AutoCloseable {
                 ? unwrap(anyGroup.ask(new GroupRequest.ForGroup(group(), request), timeout)
                         .join())
                 : orFallback(mainGroup.ask(request, timeout).join(), request, timeout));
+    }
+
+    /** Returns the status with the codes of its problems. Those of a node before release 0.4.0 are unclassified. */
+    GroupRequest.ReportOk report() {
+        var outcome = anyGroup.ask(new GroupRequest.Report(group()), cluster.timeout())
+                .join();
+        // The authorizer of an earlier release may deny a request that it does not know.
+        if (isUnsupported(outcome) || hasFailedWith(ErrorCode.PERMISSION_DENIED, outcome)) {
+            var status = status();
+            return new GroupRequest.ReportOk(
+                    status, status.problems().stream().map(Problem::unclassified).toList());
+        }
+        return (GroupRequest.ReportOk) withoutEffect(outcome::orThrow);
     }
 
     Maintenance.LivenessOk liveness() {
@@ -90,7 +104,11 @@ final class Requests implements AutoCloseable {
     }
 
     private static boolean isUnsupported(Outcome<?> outcome) {
-        return outcome instanceof Outcome.Failed<?>(var error) && error.code().equals(ErrorCode.NOT_SUPPORTED);
+        return hasFailedWith(ErrorCode.NOT_SUPPORTED, outcome);
+    }
+
+    private static boolean hasFailedWith(ErrorCode code, Outcome<?> outcome) {
+        return outcome instanceof Outcome.Failed<?>(var error) && error.code().equals(code);
     }
 
     private static RpcError unsupported(String otherCause) {
@@ -109,7 +127,7 @@ final class Requests implements AutoCloseable {
     }
 
     static RpcError asDefinite(RpcError error) {
-        return error.isDefinite() ? error : new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, error.text());
+        return error.isDefinite() ? error : new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, error.problem());
     }
 
     @Override

@@ -2,7 +2,9 @@ package dev.gyre.admin;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.json.JsonRecords;
+import dev.gyre.raft.admin.GroupRequest.ReportOk;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.Maintenance;
 import java.io.PrintStream;
@@ -18,33 +20,46 @@ final class StatusReport {
     private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB");
 
     /** The answer of the node at one address. */
-    record Answer(String address, Outcome<Admin.StatusOk> status, Optional<Maintenance.LivenessOk> liveness) {
-        Answer(String address, Outcome<Admin.StatusOk> status) {
+    record Answer(String address, Outcome<ReportOk> status, Optional<Maintenance.LivenessOk> liveness) {
+        Answer(String address, Outcome<ReportOk> status) {
             this(address, status, Optional.empty());
         }
 
         Optional<Admin.StatusOk> ok() {
-            return status instanceof Outcome.Ok<Admin.StatusOk>(var ok) ? Optional.of(ok) : Optional.empty();
+            return status instanceof Outcome.Ok<ReportOk>(var ok) ? Optional.of(ok.status()) : Optional.empty();
         }
 
-        String error() {
+        /** Returns the node's problems, or why it has not reported them. */
+        List<Problem> findings() {
             return switch (status) {
-                case Outcome.Ok<Admin.StatusOk> ok -> "";
-                case Outcome.Failed<Admin.StatusOk>(var error) -> error.text();
-                case Outcome.Unknown<Admin.StatusOk>(var error) -> error.text();
+                case Outcome.Ok<ReportOk>(var report) -> report.findings();
+                case Outcome.Failed<ReportOk>(var error) -> List.of(error.problem());
+                case Outcome.Unknown<ReportOk>(var error) -> List.of(error.problem());
             };
+        }
+
+        /** Returns why an answer is not {@link #ok}. */
+        Problem error() {
+            return findings().getFirst();
         }
     }
 
     private StatusReport() {}
 
+    /** Returns the text of a problem, followed by its code if it has one. */
+    static String describe(Problem problem) {
+        return problem.code().equals(Problem.UNCLASSIFIED) ? problem.text() : problem.toString();
+    }
+
     /** Prints a line for each node, followed by its problems. */
     static void printLines(List<Answer> answers, PrintStream out) {
         for (var answer : answers) {
             out.println(answer.address() + "  "
-                    + answer.ok().map(StatusReport::summary).orElseGet(answer::error)
+                    + answer.ok().map(StatusReport::summary).orElseGet(() -> describe(answer.error()))
                     + answer.liveness().map(StatusReport::remarks).orElse(""));
-            answer.ok().ifPresent(status -> status.problems().forEach(problem -> out.println("  problem: " + problem)));
+            if (answer.ok().isPresent()) {
+                answer.findings().forEach(problem -> out.println("  problem: " + describe(problem)));
+            }
         }
     }
 
@@ -65,7 +80,7 @@ final class StatusReport {
                 + (liveness.silent().isEmpty() ? "" : ", not responding: " + String.join(" ", liveness.silent()));
     }
 
-    /** Prints an array with an object for each node: its {@code address}, and its status or an {@code error}. */
+    /** Prints an object for each node: its {@code address}, its status or {@code error}, and its findings. */
     static void printJson(List<Answer> answers, PrintStream out) {
         var records = JsonRecords.of(Admin.class);
         var maintenanceRecords = JsonRecords.of(Maintenance.class);
@@ -74,7 +89,10 @@ final class StatusReport {
             var one = all.addObject().put("address", answer.address());
             answer.ok()
                     .ifPresentOrElse(
-                            status -> one.setAll(records.toTree(status)), () -> one.put("error", answer.error()));
+                            status -> one.setAll(records.toTree(status)), () -> one.put("error", answer.error().text()));
+            var findings = one.putArray("findings");
+            answer.findings()
+                    .forEach(problem -> findings.addObject().put("code", problem.code()).put("text", problem.text()));
             answer.liveness().ifPresent(liveness -> one.setAll(maintenanceRecords.toTree(liveness)));
             one.remove("type");
         }
@@ -93,10 +111,7 @@ final class StatusReport {
                     List.of(member.node(), member.address().orElse("-"), member.voter() ? "yes" : "no"));
             row.addAll(answer.ok().map(StatusReport::cells).orElse(List.of("unknown", "-", "-", "-", "-")));
             rows.add(row);
-            answer.ok()
-                    .map(Admin.StatusOk::problems)
-                    .orElse(List.of(answer.error()))
-                    .forEach(problem -> notes.add(member.node() + ": " + problem));
+            answer.findings().forEach(problem -> notes.add(member.node() + ": " + describe(problem)));
             if (answer.liveness().filter(Maintenance.LivenessOk::draining).isPresent()) {
                 notes.add(member.node() + ": draining, so it avoids becoming the leader");
             }

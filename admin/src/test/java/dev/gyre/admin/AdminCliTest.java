@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.net.NetNode;
@@ -138,7 +139,7 @@ class AdminCliTest {
         var foreign = Files.writeString(folder.resolve("foreign.json"), "{\"type\":\"kv_store\",\"values\":{}}");
         var refused = run(cli(), "restore", foreign.toString(), "--at", first);
         assertThat(refused.code()).isEqualTo(AdminCli.EXIT_FAILED);
-        assertThat(refused.err()).contains("belongs to another service");
+        assertThat(refused.err()).contains("[backup-unreadable]");
 
         assertThat(succeed("remove-node", "n0", "--at", second)).isEqualTo("n1");
         assertThat(succeed("read", "--at", second)).isEqualTo("Value[lines=2]");
@@ -222,6 +223,30 @@ class AdminCliTest {
             assertThat(run(cli(), "drain", "n0", "--at", earlier.address().toString())
                             .err())
                     .contains("earlier release");
+        }
+    }
+
+    @Test
+    void statusShowsTheCodeOfEachProblem() throws IOException {
+        var at = start(NetSettings.of("n0").withArguments(List.of("--state-quota=4096")));
+        succeed("read", "--at", at);
+        add("x".repeat(10_000));
+        succeed("read", "--at", at);
+
+        assertThat(succeed("status", "--at", at)).contains(" [state-quota-exceeded]");
+        assertThat(succeed("members", "--at", at)).contains(" [state-quota-exceeded]");
+        var status = new ObjectMapper().readTree(succeed("status", "--json", "--at", at));
+        assertThat(status.at("/0/findings").findValuesAsText("code")).contains("state-quota-exceeded");
+        assertThat(status.at("/0/findings/0/text")).isEqualTo(status.at("/0/problems/0"));
+    }
+
+    @Test
+    void problemsOfAnEarlierReleaseAreUnclassified() {
+        var status = new Admin.StatusOk(
+                "n0", "leader", 2, Optional.of("n0"), List.of(), 5, 5, 5, 0, 0, Optional.empty(), List.of("full"));
+        try (var earlier = NetNode.<Admin, Void>start(NetSettings.of("n0"), Admin.class, context -> replying(status));
+                var admin = AdminClient.of(Cluster.at(earlier.address().toString()))) {
+            assertThat(admin.findings()).containsExactly(Problem.unclassified("full"));
         }
     }
 

@@ -23,6 +23,11 @@ public record Problem(String code, String text) {
         return code.equals(kind.id());
     }
 
+    /** Returns a problem of the same kind whose text begins with {@code prefix}, which says where it has arisen. */
+    public Problem prefixed(String prefix) {
+        return new Problem(code, prefix + text);
+    }
+
     /** Returns the text, followed by the code in brackets. */
     @Override
     public String toString() {

@@ -3,6 +3,8 @@ package dev.gyre.raft;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Internal;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.NodeProblem;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.StorageException;
@@ -540,7 +542,16 @@ public final class RaftService<E> {
      * mere absence of a leader is not reported here.
      */
     public List<String> problems() {
-        return group.problems();
+        return findings().stream().map(Problem::text).toList();
+    }
+
+    /**
+     * Returns the {@link #problems} with their codes, which are those of {@link RaftProblem} and {@link NodeProblem}.
+     *
+     * @since 0.4.0
+     */
+    public List<Problem> findings() {
+        return group.findings();
     }
 
     /**

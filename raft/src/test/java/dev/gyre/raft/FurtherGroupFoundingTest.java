@@ -153,7 +153,7 @@ class FurtherGroupFoundingTest {
         wipe(flag, n0, n1);
 
         assertThat(write(1, n0, n1)).isEmpty();
-        assertThat(n0.orders().problems()).singleElement().asString().contains("main group");
+        assertThat(n0.orders().findings()).singleElement().asString().contains("[founding-blocked]");
     }
 
     @ParameterizedTest
@@ -164,9 +164,9 @@ class FurtherGroupFoundingTest {
         wipe(flag, n0, n1);
 
         assertThat(write(1, n0, n1)).isEmpty();
-        assertThat(n0.orders().problems()).singleElement().asString().contains("answers from [n2]");
+        assertThat(n0.orders().findings()).singleElement().asString().contains("[founding-blocked]", "[n2]");
         assertThat(write(2, n0, n1, n2)).isEmpty();
-        assertThat(n0.orders().problems()).singleElement().asString().contains("raft-recover");
+        assertThat(n0.orders().findings()).singleElement().asString().contains("[empty-folder]", "raft-recover");
     }
 
     @ParameterizedTest
@@ -179,7 +179,7 @@ class FurtherGroupFoundingTest {
         restart(flag, n0, n1);
 
         assertThat(write(1, n0, n1)).isEmpty();
-        assertThat(n0.orders().problems()).singleElement().asString().contains("answers from [n2]");
+        assertThat(n0.orders().findings()).singleElement().asString().contains("[founding-blocked]", "[n2]");
     }
 
     @ParameterizedTest

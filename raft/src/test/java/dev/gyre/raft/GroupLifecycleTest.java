@@ -300,7 +300,7 @@ class GroupLifecycleTest {
                     at("n0").add(alone);
                     after(run, 1_000, () -> {
                         assertThat(at("n0").leads()).isTrue();
-                        assertThat(at("n0").raft().problems()).isEmpty();
+                        assertThat(at("n0").raft().findings()).isEmpty();
                         assertThat(at("n0").committed()).hasSize(isStored ? 1 : 0);
                         results.add(at("n0").committed());
                         run.finish();
@@ -342,10 +342,10 @@ class GroupLifecycleTest {
             forgetful.add(G);
             after(run, 3_000, () -> {
                 assertThat(followers()).hasSize(2);
-                assertThat(forgetful.raft().problems())
+                assertThat(forgetful.raft().findings())
                         .singleElement()
                         .asString()
-                        .contains("does not vote");
+                        .contains("[empty-folder]");
                 run.inject(new Fault.Resume(leader));
             });
         });
@@ -365,7 +365,7 @@ class GroupLifecycleTest {
             });
         });
         assertThat(at("n0").committed()).containsExactly(1L);
-        assertThat(at("n0").raft().problems()).isEmpty();
+        assertThat(at("n0").raft().findings()).isEmpty();
     }
 
     @Test
@@ -380,10 +380,10 @@ class GroupLifecycleTest {
             });
             after(run, 5_000, () -> {
                 assertThat(at("n2").committed()).containsExactly(1L);
-                assertThat(at("n2").raft().problems())
+                assertThat(at("n2").raft().findings())
                         .singleElement()
                         .asString()
-                        .contains("ANOTHER GROUP");
+                        .contains("[foreign-group]");
                 at("n2").groups.delete("g");
                 at("n2").add(G);
             });

@@ -2,6 +2,7 @@ package dev.gyre.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
@@ -72,8 +73,8 @@ class IdentityTest {
         return List.copyOf(probes.at(node).committed.get("raft"));
     }
 
-    private List<String> problems(String node) {
-        return probes.at(node).raft().problems();
+    private List<Problem> problems(String node) {
+        return probes.at(node).raft().findings();
     }
 
     private boolean hasLeader(String... among) {
@@ -121,8 +122,8 @@ class IdentityTest {
         assertThat(committed("n0")).isEmpty();
         assertThat(committed("n1")).as("no write is accepted while n0 runs").hasSize(1);
         assertThat(committed("n2")).hasSize(1);
-        assertThat(problems("n0")).singleElement().asString().contains("ANOTHER GROUP", "n0");
-        assertThat(problems("n1")).singleElement().asString().contains("ANOTHER GROUP", "n0");
+        assertThat(problems("n0")).singleElement().asString().contains("[foreign-group]", "n0");
+        assertThat(problems("n1")).singleElement().asString().contains("[foreign-group]", "n0");
     }
 
     @Test
@@ -161,7 +162,7 @@ class IdentityTest {
             });
         });
         assertThat(hasLeader("n0", "n1", "n2")).isFalse();
-        assertThat(problems("n1")).singleElement().asString().contains("only [n0] of the voters");
+        assertThat(problems("n1")).singleElement().asString().contains("[empty-folder]", "[n0]", "raft-recover");
     }
 
     /** n1 has missed the last entry. n2 acknowledged it, but has since lost its log. */
@@ -218,7 +219,7 @@ class IdentityTest {
     }
 
     void loseALogWhileAVoterIsDown() {
-        List<String> waits = new ArrayList<>();
+        List<Problem> waits = new ArrayList<>();
         run(5, run -> {
             propose(run, 1, "n0", 3);
             at(run, 3, () -> {
@@ -232,7 +233,7 @@ class IdentityTest {
             });
             propose(run, 13, "n3", 1);
         });
-        assertThat(waits).singleElement().asString().contains("n3 was started on an empty folder", "the voters [n4]");
+        assertThat(waits).singleElement().asString().contains("[empty-folder]", "[n4]");
         assertThat(committed("n3")).hasSize(4);
         assertThat(problems("n3")).isEmpty();
     }

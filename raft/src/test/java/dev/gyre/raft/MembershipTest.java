@@ -32,7 +32,7 @@ class MembershipTest {
     private void assertAllHave(int values, String... nodes) {
         for (var node : nodes) {
             assertThat(group.applied(node)).as(node).hasSize(values);
-            assertThat(group.raft(node).problems()).as(node).isEmpty();
+            assertThat(group.raft(node).findings()).as(node).isEmpty();
         }
     }
 
@@ -52,10 +52,10 @@ class MembershipTest {
                 })
                 .then(() -> {
                     assertThat(group.leader()).isEmpty();
-                    assertThat(group.raft("n1").problems())
+                    assertThat(group.raft("n1").findings())
                             .singleElement()
                             .asString()
-                            .contains("the voters [n0]");
+                            .contains("[empty-folder]", "[n0]");
                     group.start("n0");
                 })
                 .then(() -> assertAllHave(1, "n0", "n1", "n2"))
@@ -74,10 +74,10 @@ class MembershipTest {
                     group.start("n0");
                 })
                 .then(() -> {
-                    assertThat(group.raft("n0").problems())
+                    assertThat(group.raft("n0").findings())
                             .singleElement()
                             .asString()
-                            .contains("the voters [n3]");
+                            .contains("[empty-folder]", "[n3]");
                     group.start("n3");
                 })
                 .then(() -> assertAllHave(1, "n0", "n2", "n3"))
@@ -124,10 +124,10 @@ class MembershipTest {
                     group.start("n1");
                 })
                 .then(() -> {
-                    assertThat(group.raft("n1").problems())
+                    assertThat(group.raft("n1").findings())
                             .singleElement()
                             .asString()
-                            .contains("no other voter is known");
+                            .contains("[empty-folder]", "raft-recover");
                     group.start("n2");
                 })
                 .then(() -> assertAllHave(1, "n1", "n2"))
@@ -199,10 +199,10 @@ class MembershipTest {
                 .then(() -> group.write("n1"))
                 .then(() -> group.write("n1"))
                 .then(() -> group.start("n0"))
-                .then(() -> assertThat(group.raft("n0").problems())
+                .then(() -> assertThat(group.raft("n0").findings())
                         .singleElement()
                         .asString()
-                        .contains("DISCARDED THE COMMITTED ENTRIES"))
+                        .contains("[committed-entries-lost]"))
                 .play(3);
     }
 
@@ -222,9 +222,7 @@ class MembershipTest {
                     assertThat(group.applied("n2")).isEmpty();
                     assertFailed(group.raft("n2").read(), ErrorCode.TEMPORARILY_UNAVAILABLE, "is not a member");
                     assertThat(group.monitoring("n2").obstacles.values())
-                            .singleElement()
-                            .asString()
-                            .contains("not a member");
+                            .containsExactly("not-a-member");
                     group.stop("n2");
                     group.wipe("n2");
                     group.start("n2");
@@ -337,7 +335,7 @@ class MembershipTest {
                 })
                 .then(() -> {
                     assertThat(group.monitoring("n1").obstacles)
-                            .containsExactly(Map.entry("raft group raft", "no leader is known"));
+                            .containsExactly(Map.entry("raft group raft", "no-leader"));
                     assertThat(group.monitoring("n1").value("raft_has_leader")).isZero();
                 })
                 .play(3);
@@ -356,10 +354,10 @@ class MembershipTest {
                         "n1",
                         new RaftWire.RaftAppend("raft", group.term("n0"), Position.START, 0, entries, null, null)))
                 .then(() -> {
-                    assertThat(group.raft("n1").problems())
+                    assertThat(group.raft("n1").findings())
                             .singleElement()
                             .asString()
-                            .contains("cannot decode", "upgrade");
+                            .contains("[entry-undecodable]");
                     assertThat(group.monitoring("n1").obstacles).isNotEmpty();
                     group.leadAt("n2");
                 })

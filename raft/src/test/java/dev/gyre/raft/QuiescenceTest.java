@@ -2,6 +2,7 @@ package dev.gyre.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Letter;
@@ -9,6 +10,7 @@ import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.HostMessage.HostPropose;
+import dev.gyre.raft.group.GroupInternals;
 import dev.gyre.raft.wire.RaftWire;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
@@ -159,5 +161,28 @@ class QuiescenceTest {
                 run.run();
             }
         });
+    }
+
+    @Test
+    void problemOfTheServiceBeginsAndEndsWhileItsGroupSleeps() {
+        var problems = new ArrayList<Problem>();
+        var internals = new ArrayList<GroupInternals>();
+        var counts = new ArrayList<Integer>();
+        Runnable count = () -> internals.forEach(group -> counts.add(group.health().findings().size()));
+        Simulation.<HostMessage, Runnable>of(HostMessage.class, node -> {
+                    var probe = probes.start(node);
+                    internals.add(probe.raft("g0").internals());
+                    internals.getLast().addServiceProblems(() -> problems);
+                    return probe;
+                })
+                .faults(FaultPlan.NONE)
+                .chaos(Duration.ofSeconds(10))
+                .run(1, run -> {
+                    run.after(Duration.ofMillis(4_000), () -> problems.add(Problem.unclassified("full")));
+                    run.after(Duration.ofMillis(5_500), count);
+                    run.after(Duration.ofMillis(6_000), problems::clear);
+                    run.after(Duration.ofMillis(7_500), count);
+                });
+        assertThat(counts).containsExactly(1, 1, 1, 0, 0, 0);
     }
 }

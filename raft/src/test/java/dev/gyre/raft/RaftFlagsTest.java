@@ -3,6 +3,7 @@ package dev.gyre.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
@@ -39,7 +40,7 @@ class RaftFlagsTest {
         simulation("--cluster-state", "existing").nodes(nodes).run(1, run -> {});
 
         assertThat(term("n0")).isZero();
-        assertThat(probes.at("n0").raft().problems()).singleElement().asString().contains("--cluster-state new");
+        assertThat(probes.at("n0").raft().findings()).singleElement().returns("cluster-not-found", Problem::code);
     }
 
     @Test
@@ -90,8 +91,8 @@ class RaftFlagsTest {
                             run.inject(new Fault.Restart("n0"));
                         }));
 
-        assertThat(probes.at("n0").raft().problems()).singleElement().asString().contains("--cluster-state existing");
-        assertThat(probes.at("n1").raft().problems()).isEmpty();
+        assertThat(probes.at("n0").raft().findings()).singleElement().returns("cluster-state-still-new", Problem::code);
+        assertThat(probes.at("n1").raft().findings()).isEmpty();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package dev.gyre.raft;
 
 import dev.gyre.core.Monitoring;
+import dev.gyre.core.Problem;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -34,8 +35,8 @@ public final class RecordingMonitoring implements Monitoring {
     }
 
     @Override
-    public void notReady(String component, String reason) {
-        obstacles.put(component, reason);
+    public void notReady(String component, Problem reason) {
+        obstacles.put(component, reason.code());
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.gyre.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.Storage;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
@@ -217,7 +218,7 @@ class RepairTest {
         });
         for (var node : List.of("n0", "n1")) {
             assertThat(committed(probes, node)).as(node).hasSize(3);
-            assertThat(probes.at(node).raft().problems()).isEmpty();
+            assertThat(probes.at(node).raft().findings()).isEmpty();
         }
     }
 
@@ -256,10 +257,10 @@ class RepairTest {
     void damageIsFoundWhileTheNodeRunsAndCoveredByASnapshot() {
         var probes = new Probe.All(List.of(small()));
         var storages = new TreeMap<String, Storage>();
-        List<List<String>> problems = new ArrayList<>();
+        List<List<Problem>> problems = new ArrayList<>();
         probes.onEvent = (probe, event) -> {
             if (event instanceof RaftEvent.SnapshotRequested<HostValue.HostPut>(long index)) {
-                problems.add(probe.raft().problems());
+                problems.add(probe.raft().findings());
                 probe.raft().snapshot(index, new byte[] {7});
             }
         };
@@ -279,8 +280,8 @@ class RepairTest {
                         rot(storage, files(storage, "raft.log-").getFirst());
                     });
                 });
-        assertThat(problems).singleElement().asString().contains("raft.log-", "batch", "is damaged");
-        assertThat(probes.at("n1").raft().problems()).isEmpty();
+        assertThat(problems).singleElement().asString().contains("[log-damaged]", "raft.log-");
+        assertThat(probes.at("n1").raft().findings()).isEmpty();
         assertThat(files(Objects.requireNonNull(storages.get("n1")), "raft.snapshot-"))
                 .hasSize(1);
     }

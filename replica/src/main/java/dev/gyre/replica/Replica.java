@@ -2,7 +2,9 @@ package dev.gyre.replica;
 
 import dev.gyre.admin.Cluster;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
@@ -11,6 +13,7 @@ import dev.gyre.core.host.LocalHost;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetOptions;
 import dev.gyre.net.NetSettings;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.replicated.Admin;
@@ -83,7 +86,7 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
                 .whenCompleteAsync(
                         (done, failure) -> {
                             var reason = nodeId + " has stopped" + (failure == null ? "" : ": " + failure.getMessage());
-                            bridge.end(reason);
+                            bridge.end(RaftProblem.GROUP_STOPPED.problem(reason));
                             stopTasks(reason);
                             if (service.member().address().equals(Wire.MAIN)) {
                                 service.host().close();
@@ -323,6 +326,15 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      */
     public CompletableFuture<List<String>> problems() {
         return inspect(service::problems);
+    }
+
+    /**
+     * Returns the {@link #problems} with their codes, which are those of {@link RaftProblem} and {@link NodeProblem}.
+     *
+     * @since 0.4.0
+     */
+    public CompletableFuture<List<Problem>> findings() {
+        return inspect(service::findings);
     }
 
     /** Returns a future of the members that this replica {@linkplain RaftService#liveMembers believes to be alive}. */

@@ -5,6 +5,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
 import dev.gyre.net.NetClient;
 import dev.gyre.net.NetClientOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.client.ClientCore;
 import dev.gyre.replica.state.Codecs;
 import dev.gyre.replica.thread.FutureBridge;
@@ -214,7 +215,7 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
         } catch (CompletionException e) {
             log.debug("the session could not be closed, and will expire instead", e);
         }
-        bridge.end("the client has been closed");
+        bridge.end(RaftProblem.CLIENT_CLOSED.problem("the client has been closed"));
         release.run();
     }
 }

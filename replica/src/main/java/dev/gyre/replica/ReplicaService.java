@@ -4,11 +4,14 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.replica.client.ClientCore;
@@ -134,7 +137,16 @@ public final class ReplicaService<C, R, S extends Machine<C, R>> implements Serv
 
     /** Returns the conditions at this node that need an operator's attention, as {@link Replica#problems} does. */
     public List<String> problems() {
-        return member.admin().problems();
+        return findings().stream().map(Problem::text).toList();
+    }
+
+    /**
+     * Returns the {@link #problems} with their codes, which are those of {@link RaftProblem} and {@link NodeProblem}.
+     *
+     * @since 0.4.0
+     */
+    public List<Problem> findings() {
+        return member.admin().findings();
     }
 
     /** Returns the Raft group, for its status and its members. Do not propose to it, or give it snapshots. */

@@ -7,6 +7,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.SimulationFailure;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.List;
@@ -76,7 +77,7 @@ class MistakeTest {
             script.get(
                     () -> script.operator(Wire.MAIN).problems("n1"),
                     problems ->
-                            assertThat(problems).singleElement().asString().contains("no effect", "the timer \"a\""));
+                            assertThat(problems).singleElement().asString().contains("[machine-calls-dropped]", "the timer \"a\""));
         });
     }
 
@@ -108,9 +109,9 @@ class MistakeTest {
             script.pause(Duration.ofSeconds(10));
             script.get(
                     () -> operator.problems("n1"),
-                    problems -> assertThat(problems).anyMatch(problem -> problem.contains("bad is not allowed")));
+                    problems -> assertThat(problems).anyMatch(problem -> problem.is(RaftProblem.MACHINE_HALTED) && problem.text().contains("bad is not allowed")));
 
-            script.expectError(() -> operator.refuse("n1", 1), "has not halted at index 1");
+            script.expectError(() -> operator.refuse("n1", 1), "[command-not-refusable]");
             script.expect(() -> operator.refuseAsAdvised("n1"), true);
             script.expect(() -> client.query(new Registry.Get("a")), NONE);
             script.restartAll();

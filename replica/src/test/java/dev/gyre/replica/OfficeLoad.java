@@ -6,6 +6,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.raft.RaftProblem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,7 +176,7 @@ final class OfficeLoad {
             Supplier<Promise<Boolean>> commit = () -> operator.commit(id)
                     .then(outcome -> Promise.of(
                             outcome instanceof Outcome.Failed<?>(var error)
-                                            && error.text().contains("is not in progress")
+                                            && error.problem().is(RaftProblem.RESTORE_NOT_IN_PROGRESS)
                                     ? new Outcome.Ok<>(true)
                                     : outcome.map(done -> true)));
             persist(commit, done -> {
@@ -221,7 +222,7 @@ final class OfficeLoad {
                         .as("%d is applied despite %s", id, error)
                         .isFalse();
             } else if (outcome instanceof Outcome.Unknown<?>(var error)) {
-                assertThat(!world.isPatient() || (isRestored && error.text().contains("session has ended")))
+                assertThat(!world.isPatient() || (isRestored && error.problem().is(RaftProblem.SESSION_ENDED)))
                         .as("a patient client may be in doubt: %s", error)
                         .isTrue();
                 exercised.add("a client gives up");

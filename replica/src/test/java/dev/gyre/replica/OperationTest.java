@@ -9,6 +9,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.NetOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.GroupRequest;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.replica.wire.Command;
@@ -86,7 +87,7 @@ class OperationTest {
             assertThatThrownBy(() -> node.deleteGroup("names").join()).hasMessageContaining("close its replica first");
             groups.getFirst().close();
             assertThat(node.storedGroups().join()).containsExactly("names");
-            assertThat(node.problems().join()).anyMatch(problem -> problem.contains("is not running there"));
+            assertThat(node.findings().join()).anyMatch(problem -> problem.is(RaftProblem.GROUP_STOPPED));
             assertThat(node.deleteGroup("names").join()).isTrue();
             assertThat(node.storedGroups().join()).isEmpty();
             assertThat(client.query(new Registry.Get("a")).join()).contains(large);
@@ -125,8 +126,8 @@ class OperationTest {
         try (var cluster = NetCluster.start(folder, BANK)) {
             var node = cluster.get("n0");
             node.addGroup("names", Registry.SPEC);
-            assertThat(node.problems().join())
-                    .anyMatch(problem -> problem.startsWith("group names: n0 knows no leader"));
+            assertThat(node.findings().join())
+                    .anyMatch(problem -> problem.is(RaftProblem.NO_LEADER) && problem.text().contains("names"));
 
             var misspelt = Cluster.at(cluster.addresses()).withGroup("nmes").withTimeout(Duration.ofSeconds(2));
             try (var client = ReplicaClient.connect(misspelt, Registry.SPEC)) {
@@ -144,7 +145,7 @@ class OperationTest {
             cluster.get("n0").submit(Bank.deposit("a", 1)).join();
             var outcome =
                     client.call(new Admin.Backup(0, 0), Duration.ofSeconds(60)).join();
-            assertThat(Script.definiteError(outcome).text()).contains("release 0.3.0 or later");
+            assertThat(Script.definiteError(outcome).problem().code()).isEqualTo("member-outdated");
         }
     }
 

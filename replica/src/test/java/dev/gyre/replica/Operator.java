@@ -1,8 +1,10 @@
 package dev.gyre.replica;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.simulation.SimulatedClient;
 import dev.gyre.core.simulation.SimulationRun;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.GroupRequest;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.replicated.Admin;
@@ -19,7 +21,6 @@ import java.util.stream.Collectors;
 /** Takes and restores backups of one group in a simulation, as {@code raft-admin} does. */
 final class Operator {
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
-    private static final Pattern ADVICE = Pattern.compile("raft-admin refuse (\\d+)");
 
     private final SimulationRun<?> run;
     private final SimulatedClient<GroupRequest> client;
@@ -77,15 +78,18 @@ final class Operator {
         return call(leader, new Admin.Transfer(nodes.get((nodes.indexOf(leader) + 1) % nodes.size())));
     }
 
-    Promise<List<String>> problems(String node) {
-        return call(node, new Admin.Status()).map(status -> ((Admin.StatusOk) status).problems());
+    Promise<List<Problem>> problems(String node) {
+        return client.call(node, new GroupRequest.Report(group), TIMEOUT)
+                .map(report -> ((GroupRequest.ReportOk) report).findings());
     }
 
     /** Follows the advice of a node whose machine has halted, and returns a promise of whether there was any. */
     Promise<Boolean> refuseAsAdvised(String node) {
         return Promises.andThen(problems(node), problems -> {
-            var advice = ADVICE.matcher(problems.stream()
-                    .filter(problem -> !problem.startsWith("group "))
+            var flag = group.isEmpty() ? "" : " --group " + group;
+            var advice = Pattern.compile("\"raft-admin refuse (\\d+)" + flag + "\"").matcher(problems.stream()
+                    .filter(problem -> problem.is(RaftProblem.MACHINE_HALTED))
+                    .map(Problem::text)
                     .collect(Collectors.joining()));
             return advice.find() ? refuse(node, Long.parseLong(advice.group(1))) : Promises.ok(false);
         });

@@ -12,6 +12,7 @@ import dev.gyre.core.codec.Json;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetSettings;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
@@ -250,13 +251,14 @@ class ReplicaTest {
             var registry = new SimpleMeterRegistry();
             replica.netNode().bindTo(registry);
             replica.index().join();
-            assertThat(replica.problems().join()).noneMatch(problem -> problem.contains("differs"));
+            assertThat(replica.findings().join()).noneMatch(problem -> problem.is(RaftProblem.STATE_DIVERGED));
 
             replica.submit(new Bank.Draw()).join();
 
-            await().untilAsserted(() -> assertThat(replica.problems().join())
-                    .anyMatch(problem -> problem.contains("the state of n1 differs"))
-                    .anyMatch(problem -> problem.contains("the state of n2 differs")));
+            await().untilAsserted(() -> assertThat(replica.findings().join())
+                    .filteredOn(problem -> problem.is(RaftProblem.STATE_DIVERGED))
+                    .asString()
+                    .contains("n1", "n2"));
             assertThat(registry.getMeters())
                     .filteredOn(meter -> meter.getId().getName().contains("diverged"))
                     .singleElement()
@@ -298,7 +300,7 @@ class ReplicaTest {
 
         assertThat(unsent.isDefinite()).isTrue();
         assertThat(unsent.text()).contains("could not be sent within PT0.2S");
-        assertThat(errorOf(client.submit(new Bank.Draw())).text()).isEqualTo("the client has been closed");
+        assertThat(errorOf(client.submit(new Bank.Draw())).problem().code()).isEqualTo("client-closed");
         assertThat(errorOf(watch.ended()).text()).contains("the client has been closed");
     }
 }

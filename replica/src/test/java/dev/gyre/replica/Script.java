@@ -152,9 +152,9 @@ final class Script {
         call(request, outcome -> receiver.accept(outcome.orThrow()));
     }
 
-    /** Makes a request that has to fail definitely, with an error that contains the given texts. */
+    /** Makes a request that has to fail definitely, with an error whose text and code contain the given parts. */
     <T> void expectError(Supplier<Promise<T>> request, String... texts) {
-        call(request, outcome -> assertThat(definiteError(outcome).text()).contains(texts));
+        call(request, outcome -> assertThat(definiteError(outcome).problem()).asString().contains(texts));
     }
 
     <T> void expect(Supplier<Promise<T>> request, T reply) {

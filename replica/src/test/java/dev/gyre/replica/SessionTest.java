@@ -137,7 +137,7 @@ class SessionTest {
             script.expect(() -> next.submit(new Registry.Put("a", "free")), NONE);
             script.get(
                     () -> script.operator(Wire.MAIN).problems("n1"),
-                    problems -> assertThat(problems).singleElement().asString().contains("10000 sessions"));
+                    problems -> assertThat(problems).singleElement().asString().contains("[sessions-full]", "10000"));
         });
     }
 }

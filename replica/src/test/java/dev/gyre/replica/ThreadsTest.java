@@ -3,6 +3,7 @@ package dev.gyre.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.NodeProblem;
 import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -89,7 +90,7 @@ class ThreadsTest {
             cluster.get(removed).submit(Bank.deposit("a", 1)).join();
             var watch = cluster.get(removed).watch("", 0, published -> {});
             cluster.get(cluster.leader()).removeMember(removed).join();
-            assertThat(NetCluster.errorOf(watch.ended()).text()).contains(removed + " is not a member");
+            assertThat(NetCluster.errorOf(watch.ended()).problem().code()).isEqualTo("not-a-member");
         }
     }
 
@@ -109,12 +110,12 @@ class ThreadsTest {
                                 .join())
                         .isEqualTo(new Office.Counted(7, 1));
                 NetCluster.await()
-                        .until(() -> stuck.problems().join().toString().contains("state machine"));
+                        .until(() -> stuck.findings().join().stream().anyMatch(problem -> problem.is(NodeProblem.APPLY_STALLED)));
             } finally {
                 release.complete(true);
             }
             assertThat(stuck.read(office -> office.count).join()).isEqualTo(1);
-            NetCluster.await().until(() -> stuck.problems().join().isEmpty());
+            NetCluster.await().until(() -> stuck.findings().join().isEmpty());
         }
     }
 }

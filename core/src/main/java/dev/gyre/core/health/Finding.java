@@ -18,7 +18,7 @@ public record Finding(String component, Severity severity, Problem problem) {
 
     /** Returns the problem with the component in front of its text. */
     public Problem qualified() {
-        return new Problem(code(), component + ": " + text());
+        return problem.prefixed(component + ": ");
     }
 
     @Override

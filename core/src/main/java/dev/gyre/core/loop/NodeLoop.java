@@ -126,10 +126,10 @@ public final class NodeLoop {
             var other = routes.putIfAbsent(
                     name, new Route(endpoint, type.requiredRole().orElse(null)));
             if (other != null) {
-                throw new IllegalArgumentException("\"" + name + "\" is a message of both "
-                        + types.protocol().getName() + " and "
-                        + other.service().types().protocol().getName()
-                        + ": rename one, or give it another name with @JsonTypeName");
+                var taken = other.service().types().protocol();
+                var text = "\"" + name + "\" is a message of both " + types.protocol().getName() + " and "
+                        + taken.getName() + ": rename one, or give it another name with @JsonTypeName";
+                throw taken.equals(types.protocol()) ? new DuplicateProtocol(text) : new IllegalArgumentException(text);
             }
         }
     }

@@ -2,6 +2,7 @@ package dev.gyre.core.security;
 
 import dev.gyre.core.Internal;
 import dev.gyre.core.Principal;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Role;
 import dev.gyre.core.security.Authentication.Accepted;
 import dev.gyre.core.security.Authentication.Rejected;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -106,6 +108,21 @@ public final class Authenticator {
         return authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
                 ? Optional.of(authorization.substring(BEARER.length()).strip())
                 : Optional.empty();
+    }
+
+    /**
+     * Reads the files again if they have changed, including those for TLS, and returns a problem for each that is
+     * unusable.
+     *
+     * @since 0.4.0
+     */
+    public List<Problem> findings() {
+        return Stream.of(
+                        tokens.flatMap(Reloading::problem),
+                        clients.flatMap(Reloading::problem),
+                        tls.flatMap(ServerTls::problem))
+                .flatMap(Optional::stream)
+                .toList();
     }
 
     /** Returns whether clients have to authenticate, which is the case if there is a token file or a client file. */

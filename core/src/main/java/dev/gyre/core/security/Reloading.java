@@ -1,10 +1,13 @@
 package dev.gyre.core.security;
 
+import dev.gyre.core.NodeProblem;
+import dev.gyre.core.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,17 @@ final class Reloading<T> {
         return value;
     }
 
+    /** Returns why the files as they are now are not in effect, if they are not. */
+    synchronized Optional<Problem> problem() {
+        var unused = get();
+        return Optional.ofNullable(failure).map(this::problemOf);
+    }
+
+    private Problem problemOf(String reason) {
+        return NodeProblem.CREDENTIALS_NOT_RELOADED.problem(
+                "the previous content of " + files + " stays in effect: " + reason);
+    }
+
     private void reload() {
         attemptNanos = clockNanos.getAsLong();
         try {
@@ -64,7 +78,7 @@ final class Reloading<T> {
         } catch (IllegalArgumentException e) {
             var reason = String.valueOf(e.getMessage());
             if (!reason.equals(failure)) {
-                log.warn("the previous content of {} stays in effect: {}", files, reason);
+                log.warn("{}", problemOf(reason));
             }
             failure = reason;
         }

@@ -1,6 +1,7 @@
 package dev.gyre.core.security;
 
 import dev.gyre.core.Internal;
+import dev.gyre.core.Problem;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
@@ -160,5 +161,9 @@ public final class ServerTls {
 
     Loaded current() {
         return loaded.get();
+    }
+
+    Optional<Problem> problem() {
+        return loaded.problem();
     }
 }

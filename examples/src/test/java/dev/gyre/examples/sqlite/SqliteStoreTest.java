@@ -15,6 +15,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.sqlite.SqliteStore.Command;
 import dev.gyre.examples.sqlite.SqliteStore.Value;
 import dev.gyre.net.NetSettings;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RaftSettings;
@@ -124,11 +125,11 @@ class SqliteStoreTest {
                 var store = Replica.start(host, "n0", SqliteStore.SPEC.withQuota(100_000))) {
             var patience = Awaitility.await().atMost(Duration.ofMinutes(1));
             store.submit(new SqliteStore.Put("large", "x".repeat(200_000))).join();
-            patience.until(() -> store.problems().join().toString().contains("exceeds the quota"));
+            patience.until(() -> store.findings().join().stream().anyMatch(problem -> problem.is(RaftProblem.STATE_QUOTA_EXCEEDED)));
             assertThatThrownBy(() -> store.submit(INCREMENT).join()).hasMessageContaining("quota");
 
             store.submit(new SqliteStore.Delete("large")).join();
-            patience.until(() -> store.problems().join().isEmpty());
+            patience.until(() -> store.findings().join().isEmpty());
             assertThat(store.submit(INCREMENT).join().text()).contains("1");
         }
     }

@@ -39,6 +39,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
     private final String nodeId;
     private final Health health;
     private final Supplier<Optional<X509Certificate>> certificates;
+    private final Supplier<List<Problem>> credentials;
     private final Supplier<Optional<Problem>> transition;
     private final Watch folderWatch;
     private final ProblemGauges problemGauges;
@@ -49,15 +50,20 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
     /** The severity with which each component was last logged. Only the monitor's thread uses it. */
     private final Map<String, Severity> logged = new TreeMap<>();
 
-    /** @param transition returns that the node is starting or shutting down, if it is */
+    /**
+     * @param credentials returns the problems with the files of tokens, clients and certificates
+     * @param transition returns that the node is starting or shutting down, if it is
+     */
     HealthMonitor(
             String nodeId,
             Health health,
             Supplier<Optional<X509Certificate>> certificates,
+            Supplier<List<Problem>> credentials,
             Supplier<Optional<Problem>> transition) {
         this.nodeId = nodeId;
         this.health = health;
         this.certificates = certificates;
+        this.credentials = credentials;
         this.transition = transition;
         this.problemGauges = new ProblemGauges(nodeId, this::allProblems);
         // This notices a hung disk at a node that has nothing to write.
@@ -141,6 +147,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
             expirySeconds = validity.end().getEpochSecond();
             validity.findingAt(Instant.now(), nodeId).ifPresent(findings::add);
         });
+        credentials.get().forEach(problem -> findings.add(new Finding("credentials", Severity.WARNING, problem)));
         return findings;
     }
 
@@ -149,10 +156,11 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
         logged.clear();
         for (var finding : health.host().findings()) {
             logged.put(finding.component(), finding.severity());
-            if (before.remove(finding.component()) != finding.severity()) {
+            if (before.get(finding.component()) != finding.severity()) {
                 log.warn("{}: {}", nodeId, finding.problem());
             }
         }
+        before.keySet().removeAll(logged.keySet());
         before.keySet().forEach(component -> log.info("{}: the problem with the {} has ended", nodeId, component));
     }
 

@@ -107,6 +107,11 @@ public final class NodeSecurity {
         return tls.map(ServerTls::certificate);
     }
 
+    /** Returns a problem for each file of credentials that has become unusable. This reads the changed files. */
+    public List<Problem> findings() {
+        return authenticator.findings();
+    }
+
     boolean usesTls() {
         return tls.isPresent();
     }

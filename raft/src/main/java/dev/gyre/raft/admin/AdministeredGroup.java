@@ -4,18 +4,23 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Principal;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.replicated.Admin;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +32,8 @@ public final class AdministeredGroup {
     private final NodeContext<Admin, Runnable> node;
     private final Peers peers;
     private final RaftService<?> raft;
-    private final Supplier<List<String>> serviceProblems;
+    private final Supplier<List<Problem>> serviceProblems;
+    private final SortedMap<String, AdministeredGroup> further;
     private final LeaderRequests leaderRequests;
     private @Nullable StateAdmin state;
 
@@ -35,12 +41,17 @@ public final class AdministeredGroup {
         throw new RpcError(ErrorCode.NOT_SUPPORTED, "only a Replica can refuse a command that is in its log");
     };
 
-    /** @param name the name of the group, or the empty string for the main group */
+    /**
+     * @param name the name of the group, or the empty string for the main group
+     * @param further a view of the groups whose problems this one reports too. Operators look at the main group
+     */
     AdministeredGroup(
             NodeContext<Admin, Runnable> node,
             String name,
             RaftService<?> raft,
-            Supplier<List<String>> serviceProblems) {
+            Supplier<List<Problem>> serviceProblems,
+            SortedMap<String, AdministeredGroup> further) {
+        this.further = further;
         this.node = node;
         this.raft = raft;
         this.serviceProblems = serviceProblems;
@@ -81,11 +92,17 @@ public final class AdministeredGroup {
         }
     }
 
-    /** Returns the problems of the group, and then those of the enclosing service. */
-    public List<String> problems() {
-        var problems = new ArrayList<>(raft.problems());
-        problems.addAll(serviceProblems.get());
-        return List.copyOf(problems);
+    /** Returns the problems of the group and its host, of the enclosing service, and of the further groups. */
+    public List<Problem> findings() {
+        var findings = new LinkedHashSet<>(raft.findings());
+        findings.addAll(serviceProblems.get());
+        further.forEach((name, group) -> group.findingsWithoutHost()
+                .forEach(own -> findings.add(own.prefixed("group " + name + ": "))));
+        return List.copyOf(findings);
+    }
+
+    private Stream<Problem> findingsWithoutHost() {
+        return Stream.concat(raft.internals().groupFindings().stream(), serviceProblems.get().stream());
     }
 
     StateAdmin state() {
@@ -108,7 +125,7 @@ public final class AdministeredGroup {
         if (!raft.isRunning()) {
             var text = new ArrayList<>(raft.problems());
             text.addFirst("this node is still reading its log");
-            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, String.join("; ", text));
+            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_STARTING.problem(String.join("; ", text)));
         }
     }
 
@@ -152,7 +169,7 @@ public final class AdministeredGroup {
     private Promise<Admin> dispatch(Admin request, boolean mayForward) {
         return node.<Admin>guarded(
                 switch (request) {
-                    case Admin.Status() -> Promise.of(new Outcome.Ok<>(status()));
+                    case Admin.Status() -> Promise.of(new Outcome.Ok<>(report().status()));
                     case Admin.AddMember add -> leaderRequests.add(add, mayForward);
                     case Admin.RemoveMember remove -> leaderRequests.remove(remove, mayForward);
                     case Admin.Transfer transfer -> leaderRequests.transfer(transfer, mayForward);
@@ -174,8 +191,8 @@ public final class AdministeredGroup {
         if (part.size() > Integer.MAX_VALUE || (offset == 0 && part.bytes()[0] != '{')) {
             throw new RpcError(
                     ErrorCode.ABORT,
-                    "this request serves only backups that are JSON of less than 2 GiB: use raft-admin or AdminClient"
-                            + " of release 0.3.0 or later");
+                    RaftProblem.MEMBER_OUTDATED.problem("this request serves only backups that are JSON of less than 2 GiB: use raft-admin or AdminClient"
+                            + " of release 0.3.0 or later"));
         }
         return Promises.ok(new Admin.BackupOk(part.backup(), (int) part.size(), part.bytes()));
     }
@@ -185,7 +202,8 @@ public final class AdministeredGroup {
         return new Admin.RestoreProgress(progress.restore(), received, progress.maxPartBytes());
     }
 
-    private Admin status() {
+    GroupRequest.ReportOk report() {
+        requireRunning();
         var status = raft.status();
         var core = status.core();
         var addresses = raft.addresses();
@@ -194,7 +212,8 @@ public final class AdministeredGroup {
                 .toList();
         // Measuring can reveal or resolve a problem, so it comes first.
         long stateBytes = state == null ? 0 : state.sizeBytes();
-        return new Admin.StatusOk(
+        var findings = findings();
+        var reply = new Admin.StatusOk(
                 core.id(),
                 core.leadership().role().toString().toLowerCase(Locale.ROOT),
                 core.leadership().term(),
@@ -206,6 +225,7 @@ public final class AdministeredGroup {
                 core.snapshot().last().index(),
                 stateBytes,
                 state == null ? Optional.empty() : state.quotaBytes(),
-                problems());
+                findings.stream().map(Problem::text).toList());
+        return new GroupRequest.ReportOk(reply, findings);
     }
 }

@@ -1,14 +1,16 @@
 package dev.gyre.raft.admin;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.core.loop.Envelope;
 import dev.gyre.raft.replicated.Admin;
+import java.util.List;
 
 /**
- * The administrative requests that {@link Admin} cannot express, because they name a group of the node or have sizes
- * beyond 2 GiB. The empty name stands for the node's main group.
+ * The administrative requests that {@link Admin} cannot express, because they name a group of the node, have sizes
+ * beyond 2 GiB, or ask for codes. The empty name stands for the node's main group.
  */
 @Requires(Role.MEMBER)
 public sealed interface GroupRequest extends Envelope {
@@ -20,6 +22,15 @@ public sealed interface GroupRequest extends Envelope {
     /** Carries the reply of a group. */
     @JsonTypeName("raft_group_ok")
     record ForGroupOk(Admin reply) implements GroupRequest {}
+
+    /** Works like {@link Admin.Status}, from release 0.4.0 on. The reply is a {@link ReportOk}. */
+    @Requires(Role.READ)
+    @JsonTypeName("raft_report")
+    record Report(String group) implements GroupRequest {}
+
+    /** A status, and its problems with their codes. */
+    @JsonTypeName("raft_report_ok")
+    record ReportOk(Admin.StatusOk status, List<Problem> findings) implements GroupRequest {}
 
     /** Works like {@link Admin.Backup}. The reply is a {@link BackupPart}. */
     @Requires(Role.ADMIN)

@@ -5,6 +5,7 @@ import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Principal;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
@@ -13,10 +14,12 @@ import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.loop.Gate;
 import dev.gyre.core.loop.LogText;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.Maintenance;
 import dev.gyre.raft.replicated.Replicas;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -50,10 +53,10 @@ public final class NodeAdmin {
             NodeContext<Admin, Runnable> node,
             RaftService<?> raft,
             RaftOptions<?> options,
-            Supplier<List<String>> problems) {
+            Supplier<List<Problem>> problems) {
         this.node = node;
         mainName = options.group();
-        main = new AdministeredGroup(node, "", raft, problems);
+        main = new AdministeredGroup(node, "", raft, problems, further);
     }
 
     /**
@@ -63,7 +66,7 @@ public final class NodeAdmin {
      * @param problems returns the problems of the service that uses this group
      */
     public static NodeAdmin embed(
-            NodeContext<?, ?> node, RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems) {
+            NodeContext<?, ?> node, RaftService<?> raft, RaftOptions<?> options, Supplier<List<Problem>> problems) {
         var admin = node.<Admin, Runnable, MainService>embed(
                         Admin.class, part -> new MainService(new NodeAdmin(part, raft, options, problems)))
                 .admin();
@@ -81,8 +84,8 @@ public final class NodeAdmin {
     }
 
     /** Makes a further group of the node available under its name. */
-    public AdministeredGroup add(RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems) {
-        var group = new AdministeredGroup(node, options.group(), raft, problems);
+    public AdministeredGroup add(RaftService<?> raft, RaftOptions<?> options, Supplier<List<Problem>> problems) {
+        var group = new AdministeredGroup(node, options.group(), raft, problems, Collections.emptySortedMap());
         further.put(options.group(), group);
         return group;
     }
@@ -106,6 +109,8 @@ public final class NodeAdmin {
         return switch (request) {
             case GroupRequest.ForGroup(var group, var inner) ->
                 group(group, inner, network).serve(inner, isFromClient(network)).map(GroupRequest.ForGroupOk::new);
+            case GroupRequest.Report(var group) ->
+                Promises.ok(group(group, new Admin.Status(), network).report());
             case GroupRequest.ReadBackup(var group, long id, long offset) ->
                 group(group, new Admin.Backup(id, clamp(offset)), network)
                         .state()
@@ -154,8 +159,8 @@ public final class NodeAdmin {
         if (group == null) {
             throw new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    node.nodeId() + " has no group \"" + LogText.truncate(name)
-                            + "\": check the name, or ask another node");
+                    RaftProblem.UNKNOWN_GROUP.problem(node.nodeId() + " has no group \"" + LogText.truncate(name)
+                            + "\": check the name, or ask another node"));
         }
         return group;
     }

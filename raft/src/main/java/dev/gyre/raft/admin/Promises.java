@@ -2,6 +2,7 @@ package dev.gyre.raft.admin;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import java.util.function.Function;
@@ -30,7 +31,7 @@ public final class Promises {
     }
 
     /** Returns a promise that has failed with an error after which the request may be sent again. */
-    public static <T> Promise<T> unavailable(String reason) {
+    public static <T> Promise<T> unavailable(Problem reason) {
         return Promise.of(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, reason)));
     }
 }

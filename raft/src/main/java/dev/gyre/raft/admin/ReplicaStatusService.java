@@ -8,6 +8,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.replicated.Replicas;
 import dev.gyre.raft.replicated.Replicas.RaftReplica;
@@ -38,7 +39,7 @@ record ReplicaStatusService(RaftService<?> raft) implements Service<Replicas, Vo
 
     private RaftReplicaOk own() {
         if (!raft.isRunning()) {
-            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "this node is still reading its log");
+            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_STARTING.problem("this node is still reading its log"));
         }
         var status = raft.status();
         var core = status.core();

@@ -1,9 +1,12 @@
 package dev.gyre.raft.apply;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.ReadOutcome;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -51,7 +54,7 @@ public final class PendingReads {
     /** Adds a read and returns its promise, which has already failed if too many reads are pending. */
     public Promise<Long> add(long deadlineNanos) {
         if (count >= countMax) {
-            return Promise.of(failed(count + " reads are already waiting, which is the limit; retry later"));
+            return Promise.of(failed(RaftProblem.GROUP_BUSY.problem(count + " reads are already waiting, which is the limit; retry later")));
         }
         count++;
         var promise = new Promise<Long>();
@@ -87,7 +90,7 @@ public final class PendingReads {
     }
 
     /** Fails the reads whose deadline has passed. */
-    public void expire(long nowNanos, Supplier<String> reason) {
+    public void expire(long nowNanos, Supplier<Problem> reason) {
         List<Read> expired = new ArrayList<>();
         waiting.removeIf(read -> collectIfExpired(read, nowNanos, expired));
         submitted.values().forEach(reads -> reads.removeIf(read -> collectIfExpired(read, nowNanos, expired)));
@@ -106,14 +109,14 @@ public final class PendingReads {
         waiting.clear();
         submitted.clear();
         confirmed.clear();
-        open.forEach(read -> read.promise.complete(failed("this node is shutting down; ask another node")));
+        open.forEach(read -> read.promise.complete(failed(NodeProblem.NODE_STOPPING.problem("this node is shutting down; ask another node"))));
     }
 
     private static boolean collectIfExpired(Read read, long nowNanos, List<Read> expired) {
         return read.deadlineNanos - nowNanos <= 0 && expired.add(read);
     }
 
-    private static Outcome<Long> failed(String reason) {
+    private static Outcome<Long> failed(Problem reason) {
         return Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, reason));
     }
 }

@@ -1,7 +1,9 @@
 package dev.gyre.raft.bootstrap;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.Output;
 import dev.gyre.raft.core.PersistedState;
@@ -129,9 +131,18 @@ final class IdentityCheck {
         return !isCertain || own.number() == 0 || (number != null && Math.abs(number) == own.number());
     }
 
-    /** Returns what an operator has to do because another group of this name exists. */
-    Optional<String> problem() {
-        return problem.isEmpty() ? Optional.empty() : Optional.of(problem);
+    /**
+     * Returns what an operator has to do because another group of this name exists. A stranger that only campaigns is
+     * reported for as long as it runs. One that leads may have served clients, so its silence resolves nothing.
+     */
+    Optional<Problem> problem() {
+        if (problem.isEmpty()) {
+            return Optional.empty();
+        }
+        long limitNanos = STRANGER_TIMEOUTS * options.settings().timing().electionTimeoutMaxNanos();
+        return isStrangerLeading || node.nowNanos() - strangerHeardNanos < limitNanos
+                ? Optional.of(RaftProblem.FOREIGN_GROUP.problem(problem))
+                : Optional.empty();
     }
 
     /**
@@ -141,13 +152,8 @@ final class IdentityCheck {
      * <p>A stranger that only campaigns stops the node for as long as it runs, so that stopping the stranger resolves the
      * conflict. An admitting group ignores such a stranger, because it is expected to outlive the disks of its nodes.
      */
-    Optional<String> conflict() {
-        if (problem.isEmpty()) {
-            return Optional.empty();
-        }
-        long limitNanos = STRANGER_TIMEOUTS * options.settings().timing().electionTimeoutMaxNanos();
-        boolean isCampaigning = !options.isAdmitting() && node.nowNanos() - strangerHeardNanos < limitNanos;
-        return isStrangerLeading || isCampaigning ? problem() : Optional.empty();
+    Optional<Problem> conflict() {
+        return isStrangerLeading || !options.isAdmitting() ? problem() : Optional.empty();
     }
 
     /**
@@ -222,9 +228,10 @@ final class IdentityCheck {
     }
 
     private void reportStranger(String src, long other, boolean isLeading) {
+        boolean isReported = problem().isPresent();
         strangerHeardNanos = node.nowNanos();
         isStrangerLeading |= isLeading;
-        if (!problem.isEmpty()) {
+        if (isReported) {
             return;
         }
         var self = node.nodeId();
@@ -235,6 +242,6 @@ final class IdentityCheck {
                 + " refuses requests. Probably some nodes were started on empty folders and founded a new"
                 + " group. Stop the nodes whose data is wrong, and start them on empty folders with --cluster-state"
                 + " existing. If those are a majority, first run raft-recover on a folder with the right data";
-        log.error("{} {}: {}", self, options.group(), problem);
+        log.error("{} {}: {}", self, options.group(), problem().orElseThrow());
     }
 }

@@ -1,7 +1,9 @@
 package dev.gyre.raft.bootstrap;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Message;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.core.Output;
@@ -73,7 +75,7 @@ public final class MessageFilter {
     /** The latest term whose leader has sent an entry that this node cannot decode, or 0 if there is none. */
     private long undecodableTerm;
 
-    private String decodingProblem = "";
+    private Optional<Problem> decodingProblem = Optional.empty();
 
     private MessageFilter(
             NodeContext<?, ?> node,
@@ -126,7 +128,7 @@ public final class MessageFilter {
     }
 
     /** Returns why this node cannot serve proposals and reads, if waiting for a leader would not help. */
-    public Optional<String> refusal() {
+    public Optional<Problem> refusal() {
         var conflict = identity.conflict();
         return conflict.isPresent() ? conflict : guard.refusal();
     }
@@ -216,7 +218,7 @@ public final class MessageFilter {
             if (ofLeader.term() <= undecodableTerm) {
                 return Verdict.CONSUMED;
             }
-            decodingProblem = "";
+            decodingProblem = Optional.empty();
             leaderHeardNanos = now;
             if (ofLeader instanceof RaftWire.RaftHeartbeat heartbeat) {
                 members.adopt(src, Objects.requireNonNullElse(heartbeat.silent(), List.of()));
@@ -263,10 +265,11 @@ public final class MessageFilter {
      */
     public void cannotDecode(String leader, long term, String reason) {
         undecodableTerm = Math.max(undecodableTerm, term);
-        decodingProblem =
+        var problem = RaftProblem.ENTRY_UNDECODABLE.problem(
                 node.nodeId() + " cannot decode an entry from the leader " + leader + ", and ignores that leader: "
-                        + reason + ". The leader probably runs a newer program; upgrade this node";
-        log.error("{} {}: {}", node.nodeId(), options.group(), decodingProblem);
+                        + reason + ". The leader probably runs a newer program; upgrade this node");
+        decodingProblem = Optional.of(problem);
+        log.error("{} {}: {}", node.nodeId(), options.group(), problem);
     }
 
     /** Notes the output of a step of the core. Call this before any of that output is sent or written. */
@@ -285,7 +288,7 @@ public final class MessageFilter {
                     leadership.leader().ifPresent(members::missed);
                 }
                 leadership = changed;
-                decodingProblem = changed.role() == RoleName.LEADER ? "" : decodingProblem;
+                decodingProblem = changed.role() == RoleName.LEADER ? Optional.empty() : decodingProblem;
             }
             hasChanged |= notice instanceof Notice.LeadershipChanged
                     || notice instanceof Notice.MembershipChanged
@@ -322,25 +325,23 @@ public final class MessageFilter {
     }
 
     /** Returns why this node cannot serve, even if the group has a leader. */
-    public Optional<String> obstacle() {
+    public Optional<Problem> obstacle() {
         return refusal()
                 .or(guard::problem)
-                .or(() -> Optional.of(decodingProblem).filter(reason -> !reason.isEmpty()));
+                .or(() -> decodingProblem);
     }
 
     /** Returns the conditions that need an operator's attention. */
-    public List<String> problems() {
-        var problems = new ArrayList<String>();
+    public List<Problem> problems() {
+        var problems = new ArrayList<Problem>();
         identity.problem().ifPresent(problems::add);
         problems.addAll(guard.problems());
         roster.problem().ifPresent(problems::add);
-        if (!decodingProblem.isEmpty()) {
-            problems.add(decodingProblem);
-        }
+        decodingProblem.ifPresent(problems::add);
         if (core.lacksUpTo().index() > 0) {
-            problems.add(node.nodeId() + " lacks entries up to " + core.lacksUpTo()
+            problems.add(RaftProblem.ENTRIES_MISSING.problem(node.nodeId() + " lacks entries up to " + core.lacksUpTo()
                     + " that other nodes may rely on it to have. Until it has fetched them, it does not campaign"
-                    + " or vote for a shorter log. If this persists, start the nodes that are down");
+                    + " or vote for a shorter log. If this persists, start the nodes that are down"));
         }
         return problems;
     }

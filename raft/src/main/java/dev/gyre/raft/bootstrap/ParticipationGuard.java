@@ -2,8 +2,10 @@ package dev.gyre.raft.bootstrap;
 
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RaftCore;
@@ -125,7 +127,7 @@ public final class ParticipationGuard {
 
     private int periodsUntilAsking;
     private long retryNanos = Long.MAX_VALUE;
-    private String loggedProblem = "";
+    private @Nullable Problem loggedProblem;
 
     ParticipationGuard(
             SharedResources shared,
@@ -206,10 +208,10 @@ public final class ParticipationGuard {
     }
 
     /** Returns why this node cannot serve proposals and reads, if waiting for a leader would not help. */
-    Optional<String> refusal() {
+    Optional<Problem> refusal() {
         var open = inquiry;
         if (open != null && isOldCopy) {
-            return Optional.of(self + " was started on an old copy of its folder and is recovering; ask another node");
+            return Optional.of(RaftProblem.OUTDATED_FOLDER.problem(self + " was started on an old copy of its folder and is recovering; ask another node"));
         }
         boolean isMember = open == null
                 ? !isRemoved && !roster.excludesSelf()
@@ -218,23 +220,23 @@ public final class ParticipationGuard {
                         .all()
                         .contains(self);
         if (awaitsCluster()) {
-            return Optional.of(self + " has no log, and has found no running member of the group \"" + options.group()
-                    + "\". Start the other nodes. For the first start of a new cluster, use --cluster-state new");
+            return Optional.of(RaftProblem.CLUSTER_NOT_FOUND.problem(self + " has no log, and has found no running member of the group \"" + options.group()
+                    + "\". Start the other nodes. For the first start of a new cluster, use --cluster-state new"));
         }
         return isMember
                 ? foundingProblem()
-                : Optional.of(self + " is not a member of the group \"" + options.group()
-                        + "\": it was removed, or has not been added yet; ask another node");
+                : Optional.of(RaftProblem.NOT_A_MEMBER.problem(self + " is not a member of the group \"" + options.group()
+                        + "\": it was removed, or has not been added yet; ask another node"));
     }
 
     /** Returns why this node has not founded the group in the usual time, if its rule is the reason. */
-    private Optional<String> foundingProblem() {
+    private Optional<Problem> foundingProblem() {
         if (inquiry == null || node.nowNanos() - foundingDeadlineNanos < 0) {
             return Optional.empty();
         }
         return inquiry.foundingObstacle()
-                .map(obstacle -> self + " has no log of the group \"" + options.group()
-                        + "\", and cannot tell whether it is new: " + obstacle);
+                .map(obstacle -> RaftProblem.FOUNDING_BLOCKED.problem(self + " has no log of the group \"" + options.group()
+                        + "\", and cannot tell whether it is new: " + obstacle));
     }
 
     /** Returns whether this node was told that the group exists, and has waited in vain for a sign of it. */
@@ -246,27 +248,28 @@ public final class ParticipationGuard {
     }
 
     /** Returns the {@link #problem}, and any risk that does not keep this node from taking part. */
-    List<String> problems() {
+    List<Problem> problems() {
         var problems = new ArrayList<>(problem().stream().toList());
         if (clusterState == ClusterState.NEW
                 && !wasEmpty
                 && options.durability().isDurable()) {
-            problems.add(self + " was restarted with --cluster-state new, so it would found a second group if it lost"
-                    + " its folder. Change that to --cluster-state existing");
+            problems.add(RaftProblem.CLUSTER_STATE_STILL_NEW.problem(self + " was restarted with --cluster-state new, so it would found a second group if it lost"
+                    + " its folder. Change that to --cluster-state existing"));
         }
         return problems;
     }
 
     /** Returns what an operator has to do before this node can take part. */
-    Optional<String> problem() {
+    Optional<Problem> problem() {
         if (awaitsCluster()) {
             return refusal();
         }
+        var kind = isOldCopy ? RaftProblem.OUTDATED_FOLDER : RaftProblem.EMPTY_FOLDER;
         var cause = isOldCopy ? " was started on an old copy of its folder" : " was started on an empty folder";
         return Optional.ofNullable(inquiry)
                 .flatMap(InquiryTracker::obstacle)
                 .map(obstacle ->
-                        self + cause + ", and does not vote until the members have accounted for it: " + obstacle)
+                        kind.problem(self + cause + ", and does not vote until the members have accounted for it: " + obstacle))
                 .or(this::foundingProblem);
     }
 
@@ -455,7 +458,7 @@ public final class ParticipationGuard {
         inquiry = null;
         isOldCopy = false;
         isRemoved = false;
-        loggedProblem = "";
+        loggedProblem = null;
         timer.cancel();
         roster.publish();
         core.resume(node.nowNanos());

@@ -1,7 +1,9 @@
 package dev.gyre.raft.bootstrap;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Message;
@@ -53,7 +55,7 @@ final class RosterManager {
     /** The last entry that this node's log had at the start, and that a leader had reported as committed. */
     private long committedIndex;
 
-    private Optional<String> problem = Optional.empty();
+    private Optional<Problem> problem = Optional.empty();
     private SortedSet<String> members = new TreeSet<>();
 
     /** A copy of {@link #members} as a list, which is faster to search for the sender of each message. */
@@ -235,16 +237,16 @@ final class RosterManager {
     void truncatedFrom(long index) {
         if (index > 0 && index <= committedIndex) {
             problem = Optional.of(
-                    node.nodeId() + " has DISCARDED THE COMMITTED ENTRIES " + index + " to "
+                    RaftProblem.COMMITTED_ENTRIES_LOST.problem(node.nodeId() + " has DISCARDED THE COMMITTED ENTRIES " + index + " to "
                             + committedIndex
                             + ", because the leader has others in their place. Acknowledged writes are lost."
-                            + " Probably a node was started on an old copy of its folder. Restarting this node clears this report");
+                            + " Probably a node was started on an old copy of its folder. Restarting this node clears this report"));
             log.error("{} {}: {}", node.nodeId(), options.group(), problem.get());
             committedIndex = index - 1;
         }
     }
 
-    Optional<String> problem() {
+    Optional<Problem> problem() {
         return problem;
     }
 

@@ -3,6 +3,7 @@ package dev.gyre.raft.engine;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftService;
@@ -365,12 +366,15 @@ public final class Engine implements StateAdmin {
     }
 
     /** Returns why this node cannot serve the group however long it waits, for example because it is not a member. */
-    public Optional<String> refusal() {
+    public Optional<Problem> refusal() {
         return internals.refusal();
     }
 
     /** Returns what needs an operator's attention. */
-    public List<String> problems() {
+    public List<Problem> problems() {
+        if (quota.problem().isPresent()) {
+            var unused = sizeBytes(); // deletions alone do not make a measurement due
+        }
         return Stream.of(images.problem(), quota.problem(), restores.problem())
                 .flatMap(Optional::stream)
                 .toList();

@@ -3,8 +3,10 @@ package dev.gyre.raft.engine;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -30,7 +32,7 @@ final class Images {
     private final ArrayDeque<Request> requests = new ArrayDeque<>();
 
     /** Why the last attempt to encode the state has failed. */
-    private Optional<String> problem = Optional.empty();
+    private Optional<Problem> problem = Optional.empty();
 
     Images(NodeContext<?, Runnable> node, State state, StateExecutor executor, StateQuota quota) {
         this.state = state;
@@ -42,7 +44,7 @@ final class Images {
     /** @param capture captures the state when it is this request's turn */
     Promise<Encoded> encode(Callable<StateHolder.Captured> capture) {
         if (requests.size() == MAX_WAITING) {
-            return Promises.unavailable(MAX_WAITING + " backups are already waiting");
+            return Promises.unavailable(RaftProblem.GROUP_BUSY.problem(MAX_WAITING + " backups are already waiting"));
         }
         var request = new Request(capture, new Promise<>());
         requests.add(request);
@@ -93,7 +95,7 @@ final class Images {
     private void encoded(StateHolder.Captured captured, Attempt<State.Image> result) {
         problem = result.failure()
                 .map(failure ->
-                        "no snapshot or backup can be taken, so the log keeps growing: " + Attempt.describe(failure));
+                        RaftProblem.STATE_NOT_ENCODABLE.problem("no snapshot or backup can be taken, so the log keeps growing: " + Attempt.describe(failure)));
         if (problem.isPresent()) {
             finish(Outcome.of(new RpcError(ErrorCode.ABORT, problem.get())));
             return;
@@ -133,7 +135,7 @@ final class Images {
         problem = Optional.empty();
     }
 
-    Optional<String> problem() {
+    Optional<Problem> problem() {
         return problem;
     }
 }

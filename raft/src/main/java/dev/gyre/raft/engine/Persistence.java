@@ -24,6 +24,9 @@ final class Persistence {
     /** Bounds the work that a restart repeats, and yet lets many entries share the cost of a commit. */
     private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
 
+    /** An attempt to encode the state holds up entries, so one that has failed is repeated only this often. */
+    private static final Duration RECHECK_INTERVAL = Duration.ofMinutes(1);
+
     private final NodeContext<?, Runnable> node;
     private final RaftService<?> raft;
     private final StateHolder holder;
@@ -39,6 +42,7 @@ final class Persistence {
     private volatile long rollbacks;
 
     private boolean isCommitScheduled;
+    private boolean isRecheckScheduled;
     private boolean isTakingSnapshot;
     private boolean isCheckpointOwed;
     private boolean isStopped;
@@ -157,7 +161,22 @@ final class Persistence {
 
     /** Returns an image for a backup, which includes every entry that has been delivered. */
     Promise<Images.Encoded> backup() {
-        return images.encode(holder::backup);
+        var image = images.encode(holder::backup);
+        image.whenDone(outcome -> scheduleRecheck());
+        return image;
+    }
+
+    /** A command may repair a state that cannot be encoded, and only another attempt shows that. */
+    private void scheduleRecheck() {
+        if (!isRecheckScheduled && !isOnDisk() && images.problem().isPresent()) {
+            isRecheckScheduled = true;
+            node.timers().after(RECHECK_INTERVAL, () -> {
+                isRecheckScheduled = false;
+                if (images.problem().isPresent()) {
+                    takeSnapshot();
+                }
+            });
+        }
     }
 
     private void takeSnapshot() {
@@ -177,7 +196,8 @@ final class Persistence {
             } else if (outcome instanceof Outcome.Failed<Images.Encoded>(var error)
                     && error.code().equals(ErrorCode.ABORT)) {
                 // The node keeps its log and continues to serve. Raft asks again when the log has grown further.
-                log.error("{} at index {}: {}", node.nodeId(), index, error.text());
+                log.error("{} at index {}: {}", node.nodeId(), index, error.problem());
+                scheduleRecheck();
             } else {
                 isCheckpointOwed = isOnDisk();
                 node.timers().after(COMMIT_INTERVAL, this::retrySnapshot);

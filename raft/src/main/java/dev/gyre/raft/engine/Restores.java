@@ -5,9 +5,11 @@ import static dev.gyre.raft.admin.Promises.andThen;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Timer;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.AdministeredGroup;
 import dev.gyre.raft.admin.GroupRequest;
@@ -161,16 +163,16 @@ final class Restores {
     private void requireRoom(long sizeBytes) {
         boolean isOnHeap = holder.folder().isEmpty();
         if (!quota.allowsRestoring(sizeBytes) || (isOnHeap && sizeBytes > node.memoryBytes() / 2)) {
-            throw refusal("the backup needs at least " + sizeBytes + " bytes, which is too much for the state quota or"
+            throw refusal(RaftProblem.STATE_QUOTA_EXCEEDED.problem("the backup needs at least " + sizeBytes + " bytes, which is too much for the state quota or"
                     + " the heap of " + node.nodeId() + ": restart it with a larger " + ReplicaFlags.STATE_QUOTA
-                    + " and heap");
+                    + " and heap"));
         }
     }
 
     /** Returns a promise of the size of the state in an upload. */
     private Promise<Long> verify(Upload complete) {
         if (complete.received() < complete.size()) {
-            throw refusal("only " + complete.received() + " of " + complete.size() + " bytes have been uploaded");
+            throw refusal(RaftProblem.BACKUP_UNREADABLE.problem("only " + complete.received() + " of " + complete.size() + " bytes have been uploaded"));
         }
         if (verification.isDone() || verifiedId != complete.id()) {
             var result = new Promise<Long>();
@@ -187,8 +189,8 @@ final class Restores {
     }
 
     private RpcError unreadable(Throwable failure) {
-        return refusal(node.nodeId() + " cannot read the backup, which is damaged or belongs to another service: "
-                + (failure instanceof IllegalArgumentException ? failure.getMessage() : Attempt.describe(failure)));
+        return refusal(RaftProblem.BACKUP_UNREADABLE.problem(node.nodeId() + " cannot read the backup, which is damaged or belongs to another service: "
+                + (failure instanceof IllegalArgumentException ? failure.getMessage() : Attempt.describe(failure))));
     }
 
     /** Runs a check here, and then at all other members. */
@@ -213,7 +215,7 @@ final class Restores {
 
     private static void requireConsent(String member, Outcome<Admin> reply, boolean isProbe) {
         if (reply instanceof Outcome.Failed<Admin>(var error) && error.code().equals(ErrorCode.NOT_SUPPORTED)) {
-            throw refusal(member + " runs a release that cannot restore: upgrade all members first");
+            throw refusal(RaftProblem.MEMBER_OUTDATED.problem(member + " runs a release that cannot restore: upgrade all members first"));
         }
         if (reply instanceof Outcome.Failed<Admin>(var error) && error.code().equals(ErrorCode.PRECONDITION_FAILED)) {
             throw error;
@@ -221,13 +223,13 @@ final class Restores {
         if (isProbe && !(reply instanceof Outcome.Ok)) {
             throw new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    "a restore needs every member, but " + member + " does not answer: start it, or remove it");
+                    RaftProblem.MEMBER_SILENT.problem("a restore needs every member, but " + member + " does not answer: start it, or remove it"));
         }
     }
 
     private Promise<Control.Result> propose(Control control) {
         if (proposed == MAX_PROPOSED) {
-            return Promises.unavailable(MAX_PROPOSED + " steps of a restore are waiting");
+            return Promises.unavailable(RaftProblem.GROUP_BUSY.problem(MAX_PROPOSED + " steps of a restore are waiting"));
         }
         proposed++;
         var result = proposer.apply(control);
@@ -235,8 +237,8 @@ final class Restores {
         return node.guarded(result);
     }
 
-    private static RpcError refusal(String text) {
-        return new RpcError(ErrorCode.PRECONDITION_FAILED, text);
+    private static RpcError refusal(Problem reason) {
+        return new RpcError(ErrorCode.PRECONDITION_FAILED, reason);
     }
 
     /** Takes note that a step has been applied, or that the state has been replaced. */
@@ -262,9 +264,9 @@ final class Restores {
         expiry.cancel();
     }
 
-    Optional<String> problem() {
+    Optional<Problem> problem() {
         return holder.upload()
-                .map(upload -> "a restore is in progress (" + upload.received() + " of " + upload.size()
-                        + " bytes uploaded). It will replace the state, including the writes that are made until then");
+                .map(upload -> RaftProblem.RESTORE_IN_PROGRESS.problem("a restore is in progress (" + upload.received() + " of " + upload.size()
+                        + " bytes uploaded). It will replace the state, including the writes that are made until then"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.gyre.raft.engine;
 
+import dev.gyre.core.Problem;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,7 +64,7 @@ public sealed interface State {
     long measure() throws IOException;
 
     /** Returns why the state must be neither read nor stored for now, if that is so. */
-    default Optional<String> obstacle() {
+    default Optional<Problem> obstacle() {
         return Optional.empty();
     }
 

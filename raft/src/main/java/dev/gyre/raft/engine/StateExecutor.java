@@ -7,6 +7,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.health.Part;
 import dev.gyre.core.health.Section;
 import dev.gyre.core.health.Watch;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -104,7 +105,7 @@ final class StateExecutor {
     /** Runs work that reads a part of the state. The promise fails only if too many reads are waiting. */
     <T> Promise<Attempt<T>> read(Callable<T> work) {
         if (queue.size() >= MAX_WAITING) {
-            return Promises.unavailable(MAX_WAITING + " reads are waiting for the state machine");
+            return Promises.unavailable(RaftProblem.GROUP_BUSY.problem(MAX_WAITING + " reads are waiting for the state machine"));
         }
         var promise = new Promise<Attempt<T>>();
         submit(

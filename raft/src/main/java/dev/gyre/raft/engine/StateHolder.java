@@ -2,7 +2,9 @@ package dev.gyre.raft.engine;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -78,8 +80,8 @@ final class StateHolder {
     }
 
     /** Returns why the state must be neither read nor stored for now, if that is so. */
-    Optional<String> obstacle() {
-        return isRewinding ? Optional.of("the state machine is being rolled back") : state.obstacle();
+    Optional<Problem> obstacle() {
+        return isRewinding ? Optional.of(RaftProblem.MACHINE_HALTED.problem("the state machine is being rolled back")) : state.obstacle();
     }
 
     /** Throws an error after which the request may be repeated, if there is an {@link #obstacle}. */
@@ -134,8 +136,8 @@ final class StateHolder {
     static RpcError notInProgress(long id) {
         return new RpcError(
                 ErrorCode.PRECONDITION_FAILED,
-                "restore " + id + " is not in progress: it has expired, has been replaced by another, or has"
-                        + " already been applied");
+                RaftProblem.RESTORE_NOT_IN_PROGRESS.problem("restore " + id + " is not in progress: it has expired, has been replaced by another, or has"
+                        + " already been applied"));
     }
 
     /** If the backup cannot be read here although it was verified elsewhere, this throws and so stops the node. */
@@ -210,7 +212,7 @@ final class StateHolder {
     Captured backup() throws IOException {
         requireAvailable();
         if (logIndex == 0 && state instanceof State.OnDisk) { // it has no commit of which to take a checkpoint
-            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "the group has not applied its first entry yet");
+            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_STARTING.problem("the group has not applied its first entry yet"));
         }
         commit(0);
         return new Captured(logIndex, state.backup(), quota.mark());

@@ -1,7 +1,9 @@
 package dev.gyre.raft.engine;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.replicated.Growth;
 import dev.gyre.raft.replicated.ReplicaFlags;
 import java.util.LinkedHashMap;
@@ -68,7 +70,7 @@ public final class StateQuota {
     private long lastMeasuringNanos;
 
     /** Why the last measurement has failed. */
-    private volatile Optional<String> defect = Optional.empty();
+    private volatile Optional<Problem> defect = Optional.empty();
 
     /**
      * Creates the quota of one replica.
@@ -109,7 +111,7 @@ public final class StateQuota {
             if (isResting()) {
                 throw new RpcError(
                         ErrorCode.TEMPORARILY_UNAVAILABLE,
-                        "the state exceeded its quota, and will be measured again shortly: retry");
+                        RaftProblem.STATE_QUOTA_EXCEEDED.problem("the state exceeded its quota, and will be measured again shortly: retry"));
             }
             measure();
         }
@@ -168,6 +170,7 @@ public final class StateQuota {
     /** Records the size of the current state, which the caller has had to encode or decode anyway. */
     void measured(long bytes) {
         sizeBytes = bytes;
+        defect = Optional.empty();
         measurements++;
         appliedBytes = 0;
         if (!isExceeded()) {
@@ -204,14 +207,14 @@ public final class StateQuota {
     }
 
     /** Returns what needs an operator's attention. */
-    Optional<String> problem() {
+    Optional<Problem> problem() {
         return isExceeded() ? Optional.of(explanation()) : defect;
     }
 
-    private String explanation() {
-        return "the state takes " + sizeBytes + " bytes, which exceeds the quota of " + limitBytes
+    private Problem explanation() {
+        return RaftProblem.STATE_QUOTA_EXCEEDED.problem("the state takes " + sizeBytes + " bytes, which exceeds the quota of " + limitBytes
                 + " bytes, so requests that add to it are refused. Delete data, or restart the nodes with a larger "
-                + ReplicaFlags.STATE_QUOTA + " and heap";
+                + ReplicaFlags.STATE_QUOTA + " and heap");
     }
 
     private boolean isResting() {
@@ -222,10 +225,11 @@ public final class StateQuota {
     void measure() {
         long startNanos = clockNanos.getAsLong();
         var result = Attempt.of(meter);
+        measured(result.failure().isPresent() ? 0 : result.get());
         defect = result.failure()
                 .map(failure ->
-                        "the state cannot be measured, so its quota is not enforced: " + Attempt.describe(failure));
-        measured(defect.isPresent() ? 0 : result.get());
+                        RaftProblem.STATE_NOT_MEASURABLE.problem("the state cannot be measured, so its quota is not enforced: " + Attempt.describe(failure)));
+
         long endNanos = clockNanos.getAsLong();
         long measuringNanos = endNanos - startNanos;
         // One long measurement may be due to a pause of the process, which the rest must not multiply.

@@ -2,8 +2,10 @@ package dev.gyre.raft.group;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Answer;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,10 @@ final class AdminOperation<T> {
 
     /** Returns the promise for a request, given the core's answer. There is no answer before the start. */
     Promise<T> track(T wanted, Optional<Answer> answer) {
-        return switch (answer.orElse(new Answer.Overloaded("the node is starting"))) {
+        if (answer.isEmpty()) {
+            return refused(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_STARTING.problem("the node is starting"));
+        }
+        return switch (answer.get()) {
             case Answer.Started() -> {
                 target = wanted;
                 promise = new Promise<>();
@@ -28,15 +33,15 @@ final class AdminOperation<T> {
             case Answer.NotLeader(var leader) ->
                 refused(
                         ErrorCode.TEMPORARILY_UNAVAILABLE,
-                        leader.map(name -> name + " leads: ask there").orElse("no leader is known"));
-            case Answer.Overloaded(var reason) -> refused(ErrorCode.TEMPORARILY_UNAVAILABLE, reason);
-            case Answer.Refused(var reason) -> refused(ErrorCode.PRECONDITION_FAILED, reason);
+                        leader.map(name -> RaftProblem.NOT_LEADER.problem(name + " leads: ask there")).orElse(RaftProblem.NO_LEADER.problem("no leader is known")));
+            case Answer.Overloaded(var reason) -> refused(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_CHANGE_IN_PROGRESS.problem(reason));
+            case Answer.Refused(var reason) -> refused(ErrorCode.PRECONDITION_FAILED, RaftProblem.GROUP_CHANGE_INVALID.problem(reason));
             case Answer.Accepted accepted ->
                 throw new IllegalStateException("the core answered an admin operation as if it were a proposal");
         };
     }
 
-    private Promise<T> refused(ErrorCode code, String reason) {
+    private Promise<T> refused(ErrorCode code, Problem reason) {
         return Promise.of(Outcome.of(new RpcError(code, reason)));
     }
 
@@ -59,7 +64,7 @@ final class AdminOperation<T> {
     }
 
     void abort(String reason) {
-        complete(Outcome.of(new RpcError(ErrorCode.ABORT, reason)));
+        complete(Outcome.of(new RpcError(ErrorCode.ABORT, RaftProblem.GROUP_CHANGE_ABORTED.problem(reason))));
     }
 
     /** Ends the operation with an unknown outcome, because this replica may never hear how it ends. */

@@ -2,6 +2,7 @@ package dev.gyre.raft.group;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.SimulationHooks;
@@ -9,6 +10,7 @@ import dev.gyre.core.health.Part;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftLoad;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftStatus;
 import dev.gyre.raft.apply.ApplyQueue;
 import dev.gyre.raft.apply.PendingReads;
@@ -64,6 +66,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -103,7 +106,7 @@ public final class Group<E> implements JoiningReplica<E> {
     /** A leader that is in doubt is challenged once in this many election timeouts. */
     private static final int CHALLENGE_TIMEOUTS = 3;
 
-    private static final String NOT_RUNNING = "the log is still being read";
+    private static final Problem NOT_RUNNING = RaftProblem.GROUP_STARTING.problem("the log is still being read");
 
     /** The parts of a group that exist only after its log has been read. */
     private record Running<E>(
@@ -356,22 +359,28 @@ public final class Group<E> implements JoiningReplica<E> {
         return running == null ? Position.START : running.core.lacksUpTo();
     }
 
-    /** See {@code RaftService.problems}. */
-    public List<String> problems() {
-        var problems = new ArrayList<>(ownProblems());
-        problems.addAll(health.problems());
-        return problems;
+    /** See {@code RaftService.findings}. */
+    public List<Problem> findings() {
+        return Stream.concat(groupFindings().stream(), health.hostProblems().stream())
+                .toList();
+    }
+
+    /** See {@link GroupInternals#groupFindings}. */
+    List<Problem> groupFindings() {
+        return isStopped
+                ? List.of()
+                : Stream.concat(ownProblems().stream(), health.stalls().stream()).toList();
     }
 
     GroupHealth health() {
         return health;
     }
 
-    private List<String> ownProblems() {
-        var problems = new ArrayList<>(running == null ? List.<String>of() : running.filter.problems());
+    private List<Problem> ownProblems() {
+        var problems = new ArrayList<>(running == null ? List.<Problem>of() : running.filter.problems());
         problems.addAll(membershipChanges.problems(this::liveMembers, shared.node().peers()::addressOf));
         for (var damage : logWriter.damages()) {
-            problems.add(damage + ". The next snapshot replaces the damaged data; check the disk");
+            problems.add(RaftProblem.LOG_DAMAGED.problem(damage + ". The next snapshot replaces the damaged data; check the disk"));
         }
         return problems;
     }
@@ -389,9 +398,9 @@ public final class Group<E> implements JoiningReplica<E> {
         var parts = running;
         var refusal = refusal();
         if (parts == null) {
-            applyQueue.add(new RaftEvent.ProposalFailed<>(value, refusal.orElse(NOT_RUNNING)));
+            applyQueue.add(new RaftEvent.ProposalFailed<>(value, refusal.orElse(NOT_RUNNING).text()));
         } else if (refusal.isPresent()) {
-            applyQueue.addAhead(new RaftEvent.ProposalFailed<>(value, refusal.get()));
+            applyQueue.addAhead(new RaftEvent.ProposalFailed<>(value, refusal.get().text()));
         } else {
             parts.proposals.propose(value, Proposer.BY_EVENTS);
         }
@@ -438,7 +447,7 @@ public final class Group<E> implements JoiningReplica<E> {
     }
 
     /** Returns why this node has to send its clients elsewhere, if it has to. */
-    Optional<String> refusal() {
+    Optional<Problem> refusal() {
         if (isStopped) {
             return Optional.of(stoppedReason());
         }
@@ -543,7 +552,7 @@ public final class Group<E> implements JoiningReplica<E> {
         return leadershipPolicy.transferTo(target);
     }
 
-    private static <T> Promise<T> unavailable(String reason) {
+    private static <T> Promise<T> unavailable(Problem reason) {
         return Promise.of(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, reason)));
     }
 
@@ -627,13 +636,13 @@ public final class Group<E> implements JoiningReplica<E> {
             leadership = new Notice.LeadershipChanged(RoleName.FOLLOWER, leadership.term(), Optional.empty());
             applyQueue.add(new RaftEvent.LeaderChanged<>(RoleName.FOLLOWER, leadership.term(), Optional.empty()));
         }
-        membershipChanges.abandon(stoppedReason());
-        leadershipPolicy.abandon(stoppedReason());
+        membershipChanges.abandon(stoppedReason().text());
+        leadershipPolicy.abandon(stoppedReason().text());
         abandonRequests();
     }
 
-    private String stoppedReason() {
-        return "the group \"" + name() + "\" has been stopped at " + loop.nodeId() + "; ask another node";
+    private Problem stoppedReason() {
+        return RaftProblem.GROUP_STOPPED.problem("the group \"" + name() + "\" has been stopped at " + loop.nodeId() + "; ask another node");
     }
 
     // ---- messages
@@ -770,6 +779,9 @@ public final class Group<E> implements JoiningReplica<E> {
         boolean isSkipped = quiescence.skipsTick();
         checkProgress(parts, isSkipped);
         if (isSkipped) {
+            if (shared.isProbed() && (health.hasService() || applyQueue.isHeld())) {
+                tickTimer.arm(now + GroupHealth.PUBLISH_INTERVAL_NANOS); // neither wakes the group when it changes
+            }
             return;
         }
         logWriter.restIfIdle();
@@ -847,7 +859,7 @@ public final class Group<E> implements JoiningReplica<E> {
                 metrics.updateGauges(status(), hearsLeader);
             }
             var obstacle =
-                    filter.obstacle().or(() -> hearsLeader ? Optional.empty() : Optional.of("no leader is known"));
+                    filter.obstacle().or(() -> hearsLeader ? Optional.empty() : Optional.of(RaftProblem.NO_LEADER.problem("no leader is known")));
             readiness.update(obstacle, applyQueue.appliedIndex(), loop.nowNanos());
         }
     }

@@ -24,7 +24,7 @@ final class GroupHealth {
     private static final Logger log = LoggerFactory.getLogger(GroupHealth.class);
 
     /** Problems change rarely, and collecting them runs code of the service. */
-    private static final long PUBLISH_INTERVAL_NANOS = 1_000_000_000;
+    static final long PUBLISH_INTERVAL_NANOS = 1_000_000_000;
 
     /** A commit may take this many election timeouts, so that a group on slow links needs no other stall timeout. */
     private static final int COMMIT_TIMEOUTS = 10;
@@ -41,7 +41,8 @@ final class GroupHealth {
     private final Watch deliveries;
     private final Watch snapshots;
     private final Set<Part> stalled = EnumSet.noneOf(Part.class);
-    private Supplier<List<String>> serviceProblems = List::of;
+    private Supplier<List<Problem>> serviceProblems = List::of;
+    private boolean hasService;
     /** The entry whose commit is being timed, or 0 if there is none. */
     private long timedIndex;
 
@@ -89,8 +90,14 @@ final class GroupHealth {
         return snapshots;
     }
 
-    void addServiceProblems(Supplier<List<String>> problems) {
+    void addServiceProblems(Supplier<List<Problem>> problems) {
         serviceProblems = problems;
+        hasService = true;
+    }
+
+    /** Returns whether a service reports problems here. They may begin and end while the group is asleep. */
+    boolean hasService() {
+        return hasService;
     }
 
     /**
@@ -123,7 +130,7 @@ final class GroupHealth {
         if (hasChanged && stalled.isEmpty()) {
             log.info("{}: the group is making progress again", label);
         } else if (hasChanged) {
-            section.stalls().forEach(stall -> log.warn("{}: {}", label, stall.text()));
+            section.stalls().forEach(stall -> log.warn("{}: {}", label, stall.problem()));
         }
     }
 
@@ -137,20 +144,22 @@ final class GroupHealth {
     }
 
     /** Publishes the given problems and those of the service, unless that was done recently and need not be now. */
-    void publish(Supplier<List<String>> groupProblems, long nowNanos, boolean isUrgent) {
+    void publish(Supplier<List<Problem>> groupProblems, long nowNanos, boolean isUrgent) {
         if (isUrgent || nowNanos - nextPublishNanos >= 0) {
             nextPublishNanos = nowNanos + PUBLISH_INTERVAL_NANOS;
             section.report(Stream.concat(groupProblems.get().stream(), serviceProblems.get().stream())
-                    .map(problem -> new Finding(component, Severity.WARNING, Problem.unclassified(problem)))
+                    .distinct()
+                    .map(problem -> new Finding(component, Severity.WARNING, problem))
                     .toList());
         }
     }
 
-    /** Returns the findings of the host, and the stalls of this group. */
-    List<String> problems() {
-        return Stream.concat(health.host().findings().stream(), section.stalls().stream())
-                .map(Finding::text)
-                .toList();
+    List<Problem> hostProblems() {
+        return health.host().findings().stream().map(Finding::problem).toList();
+    }
+
+    List<Problem> stalls() {
+        return section.stalls().stream().map(Finding::problem).toList();
     }
 
     void stop() {

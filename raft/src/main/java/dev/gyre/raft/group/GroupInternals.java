@@ -1,5 +1,6 @@
 package dev.gyre.raft.group;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.health.Section;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.proposal.ProposalRouter;
@@ -26,7 +27,7 @@ public final class GroupInternals {
     }
 
     /** Returns why this node cannot serve the group however long it waits, for example because it is not a member. */
-    public Optional<String> refusal() {
+    public Optional<Problem> refusal() {
         return group.refusal();
     }
 
@@ -35,8 +36,13 @@ public final class GroupInternals {
         return group.health().section();
     }
 
+    /** Returns the findings of the group without those of its host, which all groups of the node share. */
+    public List<Problem> groupFindings() {
+        return group.groupFindings();
+    }
+
     /** Makes the problems of the service that uses this group part of the node's health. */
-    public void addServiceProblems(Supplier<List<String>> problems) {
+    public void addServiceProblems(Supplier<List<Problem>> problems) {
         group.health().addServiceProblems(problems);
     }
 

@@ -1,7 +1,9 @@
 package dev.gyre.raft.group;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.bootstrap.PendingChange;
 import dev.gyre.raft.core.Answer;
 import dev.gyre.raft.core.Membership;
@@ -88,13 +90,13 @@ final class MembershipChanges {
     }
 
     /** Returns a problem for each node that is being added, but is not among the live members. */
-    List<String> problems(Supplier<Set<String>> liveMembers, Function<String, Optional<String>> addresses) {
+    List<Problem> problems(Supplier<Set<String>> liveMembers, Function<String, Optional<String>> addresses) {
         return replica.pending().stream()
                 .flatMap(pending -> pending.newcomers().stream())
                 .filter(newcomer -> !liveMembers.get().contains(newcomer))
-                .map(newcomer -> newcomer + " is being added, but does not answer"
+                .map(newcomer -> RaftProblem.NEW_MEMBER_SILENT.problem(newcomer + " is being added, but does not answer"
                         + addresses.apply(newcomer).map(at -> " at " + at).orElse("")
-                        + ". Check that it runs there with this id, or cancel the change by removing it")
+                        + ". Check that it runs there with this id, or cancel the change by removing it"))
                 .toList();
     }
 

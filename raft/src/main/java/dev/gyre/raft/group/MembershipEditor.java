@@ -3,9 +3,11 @@ package dev.gyre.raft.group;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RoleName;
 import java.util.ArrayList;
@@ -35,7 +37,7 @@ public final class MembershipEditor {
         }
         return change(members -> {
             if (members.voters().contains(id)) {
-                throw new RpcError(ErrorCode.PRECONDITION_FAILED, id + " is already a member");
+                throw new RpcError(ErrorCode.PRECONDITION_FAILED, RaftProblem.ALREADY_A_MEMBER.problem(id + " is already a member"));
             }
             address.ifPresent(at -> node.peers().introduce(id, at));
             var voters = new ArrayList<>(members.voters());
@@ -53,7 +55,7 @@ public final class MembershipEditor {
         return change(members -> {
             if (!members.all().contains(id)) {
                 throw new RpcError(
-                        ErrorCode.PRECONDITION_FAILED, id + " is not a member; the members are " + members.all());
+                        ErrorCode.PRECONDITION_FAILED, RaftProblem.NOT_A_MEMBER.problem(id + " is not a member; the members are " + members.all()));
             }
             return new Membership(without(members.voters(), id), List.of(), without(members.learners(), id));
         });
@@ -69,8 +71,8 @@ public final class MembershipEditor {
             return failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
                     group.isStopped()
-                            ? "the group has been stopped at this node"
-                            : "this node is still reading its log");
+                            ? RaftProblem.GROUP_STOPPED.problem("the group has been stopped at this node")
+                            : RaftProblem.GROUP_STARTING.problem("this node is still reading its log"));
         }
         var members = group.membership();
         if (group.coreStatus().leadership().role() != RoleName.LEADER) {
@@ -79,12 +81,12 @@ public final class MembershipEditor {
         if (!members.isSettled() || members.latest().isJoint()) {
             return failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    "another membership change is in progress; try again when it has finished");
+                    RaftProblem.GROUP_CHANGE_IN_PROGRESS.problem("another membership change is in progress; try again when it has finished"));
         }
         try {
             return submit(edit.apply(members.latest()));
         } catch (RpcError refusal) {
-            return failed(refusal.code(), refusal.text());
+            return failed(refusal.code(), refusal.problem());
         }
     }
 
@@ -92,7 +94,7 @@ public final class MembershipEditor {
         return node.guarded(group.changeMembership(target));
     }
 
-    private static Promise<Membership> failed(ErrorCode code, String reason) {
+    private static Promise<Membership> failed(ErrorCode code, Problem reason) {
         return Promise.of(Outcome.of(new RpcError(code, reason)));
     }
 }

@@ -2,9 +2,12 @@ package dev.gyre.raft.group;
 
 import dev.gyre.core.Monitoring;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
+import dev.gyre.raft.RaftProblem;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The readiness check of a group at this node. The node is ready if it is a member, hears a leader, and has caught up.
@@ -17,6 +20,9 @@ import java.util.function.Supplier;
  * the read from time to time, and the proof lapses if that fails.
  */
 final class Readiness {
+    private static final Problem CATCHING_UP =
+            RaftProblem.CATCHING_UP.problem("the node is catching up with the leader, or cannot reach it");
+
     private final Monitoring monitoring;
     private final String component;
     private final Supplier<Promise<Long>> read;
@@ -25,7 +31,7 @@ final class Readiness {
     private long nextProofNanos;
     private boolean hasCaughtUp;
     private boolean isReading;
-    private String reported = "";
+    private @Nullable Problem reported;
 
     /** The highest commit index in an append of a leader. */
     private long leaderCommit;
@@ -46,7 +52,7 @@ final class Readiness {
         this.read = read;
         this.lagMaxNanos = lagMaxNanos;
         this.proofNanos = proofNanos;
-        report("the node is reading its log, or waiting to be admitted");
+        report(RaftProblem.GROUP_STARTING.problem("the node is reading its log, or waiting to be admitted"));
     }
 
     void leaderCommitted(long index) {
@@ -58,7 +64,7 @@ final class Readiness {
      *
      * @param obstacle why the node cannot serve, however far it has caught up
      */
-    void update(Optional<String> obstacle, long appliedIndex, long nowNanos) {
+    void update(Optional<Problem> obstacle, long appliedIndex, long nowNanos) {
         if (appliedIndex >= dueIndex) {
             dueIndex = leaderCommit;
             dueNanos = nowNanos + lagMaxNanos;
@@ -67,7 +73,7 @@ final class Readiness {
             hasCaughtUp = false;
         }
         if (!hasCaughtUp) {
-            report(obstacle.orElse("the node is catching up with the leader, or cannot reach it"));
+            report(obstacle.orElse(CATCHING_UP));
         }
         if (obstacle.isEmpty() && !isReading && (!hasCaughtUp || nowNanos - nextProofNanos >= 0)) {
             isReading = true;
@@ -81,12 +87,12 @@ final class Readiness {
         hasCaughtUp = outcome instanceof Outcome.Ok;
         if (hasCaughtUp) {
             dueIndex = 0;
-            reported = "";
+            reported = null;
             monitoring.ready(component);
         }
     }
 
-    private void report(String reason) {
+    private void report(Problem reason) {
         if (!reason.equals(reported)) {
             reported = reason;
             monitoring.notReady(component, reason);

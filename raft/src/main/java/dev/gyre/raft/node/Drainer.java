@@ -2,9 +2,11 @@ package dev.gyre.raft.node;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Timer;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.group.Group;
 import dev.gyre.raft.shared.EventLoop;
@@ -74,7 +76,7 @@ final class Drainer {
             liveness.setDraining(false);
             announceTimer.reset(Duration.ZERO);
             checkTimer.cancel();
-            fail(ErrorCode.ABORT, "the drain of " + loop.nodeId() + " was cancelled");
+            fail(ErrorCode.ABORT, RaftProblem.GROUP_CHANGE_ABORTED.problem("the drain of " + loop.nodeId() + " was cancelled"));
         }
     }
 
@@ -130,13 +132,13 @@ final class Drainer {
         } else if (remaining.stream().allMatch(Drainer::hasOneVoter)) {
             fail(
                     ErrorCode.PRECONDITION_FAILED,
-                    loop.nodeId() + " is the only voter of " + describe(remaining)
-                            + ", and remains the leader. Add another voter, and it will hand over");
+                    RaftProblem.GROUP_CHANGE_INVALID.problem(loop.nodeId() + " is the only voter of " + describe(remaining)
+                            + ", and remains the leader. Add another voter, and it will hand over"));
         } else if (remaining.stream().allMatch(this::isOverdue)) {
             fail(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    loop.nodeId() + " could not hand over " + describe(remaining)
-                            + ", and keeps trying. Check that another voter is running and is not draining");
+                    RaftProblem.GROUP_CHANGE_ABORTED.problem(loop.nodeId() + " could not hand over " + describe(remaining)
+                            + ", and keeps trying. Check that another voter is running and is not draining"));
         }
     }
 
@@ -155,7 +157,7 @@ final class Drainer {
                 + (groups.size() > NAMED_MAX ? " and " + (groups.size() - NAMED_MAX) + " more" : "");
     }
 
-    private void fail(ErrorCode code, String reason) {
+    private void fail(ErrorCode code, Problem reason) {
         complete(Outcome.of(new RpcError(code, reason)));
     }
 

@@ -11,6 +11,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.loop.Arrivals;
+import dev.gyre.core.loop.DuplicateProtocol;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.Membership;
@@ -101,11 +102,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         try {
             return node.embed(
                     RaftWire.class, (NodeContext<RaftWire, Runnable> own) -> new GroupMultiplexer(own, manyGroups));
-        } catch (IllegalArgumentException e) {
-            if (!String.valueOf(e.getMessage())
-                    .contains(RaftWire.class.getName() + " and " + RaftWire.class.getName())) {
-                throw e;
-            }
+        } catch (DuplicateProtocol e) {
             throw new IllegalArgumentException(
                     "Raft is already embedded in this node. For several groups, call RaftGroups.embed(node) once, and"
                             + " add each group to the result under a name of its own",

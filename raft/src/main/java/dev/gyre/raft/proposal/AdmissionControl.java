@@ -1,7 +1,9 @@
 package dev.gyre.raft.proposal;
 
+import dev.gyre.core.Problem;
 import dev.gyre.raft.RaftLoad;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.apply.ApplyBacklog;
 import dev.gyre.raft.shared.EventLoop;
 import dev.gyre.raft.shared.LogMemoryBudget;
@@ -77,7 +79,7 @@ public final class AdmissionControl {
     }
 
     /** Returns the reason to refuse a proposal made at this node, if there is one, and counts the refusal. */
-    Optional<String> refusal() {
+    Optional<Problem> refusal() {
         var memoryRefusal = memoryRefusal();
         if (memoryRefusal.isPresent()) {
             refusedCount++;
@@ -92,9 +94,9 @@ public final class AdmissionControl {
             return Optional.empty();
         }
         refusedCount++;
-        var reason = loop.nodeId() + " is behind with applying: " + backlog.unappliedEntries()
+        var reason = RaftProblem.CATCHING_UP.problem(loop.nodeId() + " is behind with applying: " + backlog.unappliedEntries()
                 + " committed entries are waiting, the oldest for " + millis(lag)
-                + " ms. Nothing was done; ask another node or retry later";
+                + " ms. Nothing was done; ask another node or retry later");
         if (!isBehind) {
             isBehind = true;
             behindSinceNanos = loop.nowNanos();
@@ -109,14 +111,14 @@ public final class AdmissionControl {
     }
 
     /** Returns the reason to refuse every proposal, including forwarded ones, if the memory budget is full. */
-    Optional<String> memoryRefusal() {
+    Optional<Problem> memoryRefusal() {
         if (!memoryBudget.isFull()) {
             isMemoryFull = false;
             return Optional.empty();
         }
-        var reason = "the logs of " + loop.nodeId() + " use " + memoryBudget.bytes()
+        var reason = RaftProblem.LOG_MEMORY_FULL.problem("the logs of " + loop.nodeId() + " use " + memoryBudget.bytes()
                 + " bytes of memory, and the limit is " + memoryBudget.maxBytes()
-                + ": its groups are waiting for snapshots. Nothing was done; retry later";
+                + ": its groups are waiting for snapshots. Nothing was done; retry later");
         if (!isMemoryFull) {
             isMemoryFull = true;
             log.warn("{}: {}. Call RaftService.snapshot on RaftEvent.SnapshotRequested", group, reason);
@@ -159,12 +161,12 @@ public final class AdmissionControl {
     }
 
     /** Returns the explanation for a read that has timed out. */
-    public String readTimeoutReason() {
+    public Problem readTimeoutReason() {
         long missing = missingEntries();
         return missing == 0
-                ? "no leader has confirmed the read in time"
-                : loop.nodeId() + " is behind: it has applied up to entry " + backlog.appliedIndex() + ", and "
-                        + missing + " more are committed. Ask another node or retry later";
+                ? RaftProblem.NO_LEADER.problem("no leader has confirmed the read in time")
+                : RaftProblem.CATCHING_UP.problem(loop.nodeId() + " is behind: it has applied up to entry " + backlog.appliedIndex() + ", and "
+                        + missing + " more are committed. Ask another node or retry later");
     }
 
     private long missingEntries() {

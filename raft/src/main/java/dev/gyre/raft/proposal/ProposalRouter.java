@@ -1,10 +1,14 @@
 package dev.gyre.raft.proposal;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeProblem;
+import dev.gyre.core.Problem;
+import dev.gyre.core.ProblemCode;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.apply.Proposer;
 import dev.gyre.raft.core.Answer;
 import dev.gyre.raft.core.Entry;
@@ -155,16 +159,13 @@ public final class ProposalRouter<E> {
         long now = loop.nowNanos();
         var refusal = refusal(now);
         if (refusal.isPresent()) {
-            reportAhead(proposer, new RaftEvent.ProposalFailed<>(value, refusal.get()));
+            refuse(proposer, value, ErrorCode.TEMPORARILY_UNAVAILABLE, refusal.get());
             return;
         }
         var bytes = options.codec().encode(value);
         int max = maxEntryBytes(options);
         if (bytes.length > max) {
-            reportAhead(
-                    proposer,
-                    new RaftEvent.ProposalFailed<>(value, tooLarge(bytes.length, max)),
-                    ErrorCode.MALFORMED_REQUEST);
+            refuse(proposer, value, ErrorCode.MALFORMED_REQUEST, tooLarge(bytes.length, max));
             return;
         }
         // The proposer has to apply the same value as the nodes that decode it.
@@ -172,24 +173,24 @@ public final class ProposalRouter<E> {
         queue.add(new Proposal<>(self, open.add(decoded, proposer, now + timeoutNanos), decoded, bytes));
     }
 
-    private static String tooLarge(int bytes, int max) {
-        return "the entry is too large: it has " + bytes + " bytes, but the limit is " + max
-                + ". Split it, or store it elsewhere and propose a reference to it";
+    private static Problem tooLarge(int bytes, int max) {
+        return RaftProblem.ENTRY_TOO_LARGE.problem("the entry is too large: it has " + bytes + " bytes, but the limit is " + max
+                + ". Split it, or store it elsewhere and propose a reference to it");
     }
 
-    private Optional<String> refusal(long nowNanos) {
+    private Optional<Problem> refusal(long nowNanos) {
         if (isClosed) {
-            return Optional.of(shuttingDown());
+            return Optional.of(NodeProblem.NODE_STOPPING.problem(shuttingDown()));
         }
         if (open.count() >= options.proposals().waitingMax()) {
-            return Optional.of(open.count() + " proposals are already waiting, which is the limit; retry later");
+            return Optional.of(RaftProblem.GROUP_BUSY.problem(open.count() + " proposals are already waiting, which is the limit; retry later"));
         }
-        var refusal = open.count() < PROBES_MAX ? Optional.<String>empty() : unresponsiveLeader(nowNanos);
+        var refusal = open.count() < PROBES_MAX ? Optional.<Problem>empty() : unresponsiveLeader(nowNanos);
         return refusal.isPresent() ? refusal : admission.refusal();
     }
 
     /** Sheds load early. An overloaded group would otherwise spend all its time on proposals that time out anyway. */
-    private Optional<String> unresponsiveLeader(long nowNanos) {
+    private Optional<Problem> unresponsiveLeader(long nowNanos) {
         sinceLeaderTicket = open.oldestFrom(sinceLeaderTicket);
         var oldest = open.find(sinceLeaderTicket);
         if (oldest == null || oldest.stage == Stage.WAITING) {
@@ -198,8 +199,8 @@ public final class ProposalRouter<E> {
         long age = nowNanos - (oldest.deadlineNanos - timeoutNanos);
         return age < timeoutNanos / UNRESPONSIVE_DIVISOR
                 ? Optional.empty()
-                : Optional.of(open.count() + " proposals are waiting, the oldest for " + age / 1_000_000
-                        + " ms; retry later");
+                : Optional.of(RaftProblem.GROUP_BUSY.problem(open.count() + " proposals are waiting, the oldest for " + age / 1_000_000
+                        + " ms; retry later"));
     }
 
     /** Refuses all further proposals, because the node is shutting down. */
@@ -218,7 +219,12 @@ public final class ProposalRouter<E> {
                         one.stage == Stage.WAITING
                                 ? new RaftEvent.ProposalFailed<>(one.value, shuttingDown())
                                 : new RaftEvent.ProposalUnknown<>(
-                                        one.value, self + " shut down before it was known to be committed")));
+                                        one.value, self + " shut down before it was known to be committed"),
+                        NodeProblem.NODE_STOPPING));
+    }
+
+    private Problem deposed() {
+        return RaftProblem.NOT_LEADER.problem(self + " is no longer the leader");
     }
 
     private String shuttingDown() {
@@ -226,7 +232,7 @@ public final class ProposalRouter<E> {
     }
 
     /** Fails the proposals that are waiting for {@link #flush}. */
-    public void failQueued(String reason) {
+    public void failQueued(Problem reason) {
         if (!queue.isEmpty()) {
             var failed = queue;
             queue = new ArrayDeque<>();
@@ -254,7 +260,7 @@ public final class ProposalRouter<E> {
             queue = new ArrayDeque<>();
             append(flushed, append);
         } else if (!options.proposals().isForwarded()) {
-            failQueued(leadership.leader().map(leader -> leader + " leads").orElse("no leader is known"));
+            failQueued(leadership.leader().map(leader -> RaftProblem.NOT_LEADER.problem(leader + " leads")).orElse(RaftProblem.NO_LEADER.problem("no leader is known")));
         } else if (leadership.leader().isPresent()) {
             forward(leadership.leader().get(), leadership.term());
         }
@@ -265,9 +271,9 @@ public final class ProposalRouter<E> {
             var batch = takeBatch(proposals);
             switch (append.apply(batch)) {
                 case Answer.Accepted(long term, long first, long last) -> appended(batch, term, first);
-                case Answer.Overloaded(var reason) -> refused(batch, reason);
-                case Answer.Refused(var reason) -> refused(batch, reason);
-                case Answer.NotLeader(var leader) -> refused(batch, "leadership was lost");
+                case Answer.Overloaded(var reason) -> refused(batch, RaftProblem.GROUP_BUSY.problem(reason));
+                case Answer.Refused(var reason) -> refused(batch, RaftProblem.ENTRY_TOO_LARGE.problem(reason));
+                case Answer.NotLeader(var leader) -> refused(batch, RaftProblem.NOT_LEADER.problem("leadership was lost"));
                 case Answer.Started() ->
                     throw new IllegalStateException("the core answered a proposal as if it were a membership change");
             }
@@ -302,7 +308,7 @@ public final class ProposalRouter<E> {
         }
     }
 
-    private void refused(List<Proposal<E>> batch, String reason) {
+    private void refused(List<Proposal<E>> batch, Problem reason) {
         for (var proposal : batch) {
             if (isLocal(proposal)) {
                 fail(proposal.ticket(), reason);
@@ -371,10 +377,10 @@ public final class ProposalRouter<E> {
                 queue.addAll(fresh);
             }
         } else if (deduplicator.neverLed(forward.term(), leadership.term())) {
-            sendFailure(from, ticketsOf(proposals), self + " is not the leader of term " + forward.term());
+            sendFailure(from, ticketsOf(proposals), RaftProblem.NOT_LEADER.problem(self + " is not the leader of term " + forward.term()));
         } else if (deduplicator.hasLed(forward.term())) {
             var late = deduplicator.fresh(from, forward.life(), proposals);
-            sendFailure(from, ticketsOf(late), self + " is no longer the leader");
+            sendFailure(from, ticketsOf(late), deposed());
         }
     }
 
@@ -390,8 +396,8 @@ public final class ProposalRouter<E> {
         return proposals.stream().map(Proposal::ticket).toList();
     }
 
-    private void sendFailure(String origin, List<Long> tickets, String reason) {
-        sender.accept(origin, new RaftForwardFailed(options.group(), tickets, reason));
+    private void sendFailure(String origin, List<Long> tickets, Problem reason) {
+        sender.accept(origin, new RaftForwardFailed(options.group(), tickets, reason.text(), reason.code()));
     }
 
     /** Rejects the queued proposals of other nodes, which rely on them being appended in the named term or never. */
@@ -399,7 +405,7 @@ public final class ProposalRouter<E> {
         queue.removeIf(proposal -> {
             boolean isForwarded = !isLocal(proposal);
             if (isForwarded) {
-                sendFailure(proposal.origin(), List.of(proposal.ticket()), self + " is no longer the leader");
+                sendFailure(proposal.origin(), List.of(proposal.ticket()), deposed());
             }
             return isForwarded;
         });
@@ -410,7 +416,7 @@ public final class ProposalRouter<E> {
         for (long ticket : failure.tickets()) {
             var local = open.find(ticket);
             if (local != null && local.stage == Stage.FORWARDED) {
-                fail(ticket, failure.reason());
+                fail(ticket, failure.toProblem());
             }
         }
     }
@@ -470,7 +476,7 @@ public final class ProposalRouter<E> {
     public void abandonSkipped() {
         open.closeIf(
                 one -> one.mayBeInSnapshot,
-                skipped -> reportAhead(skipped.proposer, new RaftEvent.ProposalUnknown<>(skipped.value, SKIPPED)));
+                skipped -> reportAhead(skipped.proposer, new RaftEvent.ProposalUnknown<>(skipped.value, SKIPPED), RaftProblem.CATCHING_UP));
     }
 
     /** Handles a notice of the core. */
@@ -497,10 +503,10 @@ public final class ProposalRouter<E> {
                 closed -> report(closed.proposer, outcome.apply(closed.value)));
     }
 
-    private void fail(long ticket, String reason) {
+    private void fail(long ticket, Problem reason) {
         var closed = open.close(ticket);
         if (closed != null) {
-            reportAhead(closed.proposer, new RaftEvent.ProposalFailed<>(closed.value, reason));
+            refuse(closed.proposer, closed.value, ErrorCode.TEMPORARILY_UNAVAILABLE, reason);
         }
     }
 
@@ -509,19 +515,24 @@ public final class ProposalRouter<E> {
         if (proposer instanceof Proposer.ByEvents) {
             listener.report(outcome);
         } else {
-            reportAhead(proposer, outcome);
+            reportAhead(proposer, outcome, RaftProblem.NOT_LEADER);
         }
     }
 
-    private void reportAhead(Proposer proposer, RaftEvent<E> outcome) {
-        reportAhead(proposer, outcome, ErrorCode.TEMPORARILY_UNAVAILABLE);
+    private void refuse(Proposer proposer, E value, ErrorCode code, Problem reason) {
+        if (proposer instanceof Proposer.ByPromise(var promise)) {
+            listener.reportAhead(promise, new RpcError(code, reason));
+        } else {
+            listener.reportAhead(new RaftEvent.ProposalFailed<>(value, reason.text()));
+        }
     }
 
-    private void reportAhead(Proposer proposer, RaftEvent<E> outcome, ErrorCode failureCode) {
+    /** @param cause the cause if the proposal has failed for certain */
+    private void reportAhead(Proposer proposer, RaftEvent<E> outcome, ProblemCode cause) {
         if (!(proposer instanceof Proposer.ByPromise(var promise))) {
             listener.reportAhead(outcome);
         } else if (outcome instanceof RaftEvent.ProposalFailed<E> failed) {
-            listener.reportAhead(promise, new RpcError(failureCode, failed.reason()));
+            refuse(proposer, failed.entry(), ErrorCode.TEMPORARILY_UNAVAILABLE, cause.problem(failed.reason()));
         } else if (outcome instanceof RaftEvent.ProposalUnknown<E> unknown) {
             listener.reportAhead(promise, new RpcError(ErrorCode.TIMEOUT, unknown.reason()));
         }
@@ -533,7 +544,8 @@ public final class ProposalRouter<E> {
         boolean wasAnyQueued = false;
         while (oldest != null && oldest.deadlineNanos - nowNanos <= 0) {
             open.close(open.oldestTicket());
-            reportAhead(oldest.proposer, timedOut(oldest, role));
+            var cause = role == RoleName.LEADER ? RaftProblem.GROUP_BUSY : RaftProblem.NO_LEADER;
+            reportAhead(oldest.proposer, timedOut(oldest, role), cause);
             wasAnyQueued |= oldest.stage == Stage.WAITING;
             oldest = open.oldest();
         }

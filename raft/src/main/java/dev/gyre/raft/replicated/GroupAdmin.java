@@ -2,10 +2,13 @@ package dev.gyre.raft.replicated;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.NodeProblem;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.AdministeredGroup;
 import dev.gyre.raft.admin.NodeAdmin;
@@ -45,7 +48,9 @@ public final class GroupAdmin {
      */
     public static GroupAdmin embed(
             NodeContext<?, ?> node, RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems) {
-        return new GroupAdmin(NodeAdmin.embed(node, raft, options, problems).main());
+        Supplier<List<Problem>> findings =
+                () -> problems.get().stream().map(Problem::unclassified).toList();
+        return new GroupAdmin(NodeAdmin.embed(node, raft, options, findings).main());
     }
 
     /**
@@ -70,6 +75,16 @@ public final class GroupAdmin {
 
     /** Returns what needs an operator's attention: the problems of the group, then those of the enclosing service. */
     public List<String> problems() {
-        return group.problems();
+        return findings().stream().map(Problem::text).toList();
+    }
+
+    /**
+     * Returns the {@link #problems} with their codes, which are those of {@link RaftProblem} and {@link NodeProblem}.
+     * The problems of the enclosing service are {@linkplain Problem#UNCLASSIFIED unclassified}.
+     *
+     * @since 0.4.0
+     */
+    public List<Problem> findings() {
+        return group.findings();
     }
 }

@@ -6,6 +6,7 @@ import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
@@ -187,7 +188,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
         }
     }
 
-    private List<String> problems() {
+    private List<Problem> problems() {
         return engine.problems();
     }
 

@@ -26,7 +26,7 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     private final RaftLogSettings settings;
     private final List<Segment> segments = new ArrayList<>();
     private final List<String> leftovers = new ArrayList<>();
-    private final List<StorageException> damages = new ArrayList<>();
+    private final List<String> damages = new ArrayList<>();
     private final SegmentScanner scanner;
     private final LogReplay<E> replay;
     private PersistedState<E> state;
@@ -136,16 +136,11 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
             unused.forEach(segment -> leftovers.add(segment.name()));
             unused.clear();
         }
-        try {
-            new SnapshotFiles(storage).verify(replay.logState().snapshot());
-        } catch (StorageException damaged) {
-            if (damaged.kind() != StorageException.Kind.CORRUPT) {
-                throw damaged;
-            }
-            damages.add(damaged);
+        new SnapshotFiles(storage).findDamage(replay.logState().snapshot()).ifPresent(damage -> {
+            damages.add(damage);
             replay.forgetSnapshot();
             isSnapshotLost = true;
-        }
+        });
     }
 
     private StorageException refusal() {
@@ -156,7 +151,7 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
                                 segments.isEmpty() ? 1 : segments.getLast().first()),
                         validBytes,
                         "the log was synced up to entry " + lacksUpTo.index() + ", but its end is damaged or missing")
-                : damages.getFirst();
+                : corrupt(damages.getFirst());
     }
 
     // ---- the scanner's findings
@@ -212,7 +207,7 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
     }
 
     private void damaged(long first, int offset, String what) {
-        damages.add(corrupt(storage, SegmentScanner.nameOf(first), offset, what));
+        damages.add(describe(storage, SegmentScanner.nameOf(first), offset, what));
     }
 
     @Override
@@ -230,19 +225,30 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
         validBytes = offset;
     }
 
-    static StorageException corrupt(Storage storage, String name, long offset, String what) {
-        return refused(
-                storage,
-                name,
-                offset,
-                what
-                        + ". Nothing was changed. If the file is damaged and other members have the data,"
-                        + " start this node on an empty folder. Otherwise restore a backup into an empty group");
+    private static StorageException corrupt(Storage storage, String name, long offset, String what) {
+        return corrupt(describe(storage, name, offset, what));
+    }
+
+    static StorageException corrupt(String damage) {
+        return new StorageException(StorageException.Kind.CORRUPT, withAdvice(damage));
+    }
+
+    static String withAdvice(String damage) {
+        return damage + ". Nothing was changed. If the file is damaged and other members have the data,"
+                        + " start this node on an empty folder. Otherwise restore a backup into an empty group";
     }
 
     private static StorageException refused(Storage storage, String name, long offset, String what) {
         return new StorageException(
-                StorageException.Kind.CORRUPT, "file " + storage.describe(name) + ", offset " + offset + ": " + what);
+                StorageException.Kind.CORRUPT, describe(storage, name, offset, what));
+    }
+
+    static String describe(Storage storage, String name, long offset, String what) {
+        return describe(storage.describe(name), offset, what);
+    }
+
+    static String describe(String file, long offset, String what) {
+        return "file " + file + ", offset " + offset + ": " + what;
     }
 
     // ---- the result
@@ -289,9 +295,7 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
 
     /** Returns a description of each damage with its file and offset, including damage to data that is not needed. */
     List<String> damages() {
-        return damages.stream()
-                .map(damage -> String.valueOf(damage.getMessage()).replaceFirst("\\. Nothing was changed.*", ""))
-                .toList();
+        return List.copyOf(damages);
     }
 
     /** Appends the records that make this repair permanent, so that the next recovery reaches the same state. */

@@ -98,7 +98,7 @@ final class LogSummary implements Consumer<Finding> {
 
     private void problem(String file, long offset, String what) {
         if (problems.size() < MAX_PROBLEMS) {
-            problems.add("file " + file + ", offset " + offset + ": " + what);
+            problems.add(LogRecovery.describe(file, offset, what));
         } else if (problems.size() == MAX_PROBLEMS) {
             problems.add("and more");
         }

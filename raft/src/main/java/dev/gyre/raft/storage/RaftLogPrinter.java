@@ -2,6 +2,7 @@ package dev.gyre.raft.storage;
 
 import dev.gyre.core.Internal;
 import dev.gyre.core.StorageException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -87,7 +88,7 @@ public final class RaftLogPrinter {
         field("state", state(refusal.isPresent(), !problems.isEmpty()));
         problems.forEach(problem -> out.accept("  " + problem));
         summary.problems().stream()
-                .filter(finding -> problems.stream().noneMatch(problem -> problem.startsWith(finding)))
+                .filter(finding -> Collections.disjoint(problems, List.of(finding, LogRecovery.withAdvice(finding))))
                 .forEach(finding -> out.accept("  " + finding));
         printEntries(reader, selection, summary);
         if (selection.hasBatches()) {

@@ -3,7 +3,6 @@ package dev.gyre.raft.storage;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
-import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.storage.SnapshotOutput.Content;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -195,28 +195,28 @@ final class SnapshotFiles {
 
     private void requireIntact(SnapshotInput in, StorageFile file, Snapshot snapshot) throws IOException {
         if (!matches(in.finish(), snapshot)) {
-            throw damaged(nameOf(snapshot), file.size(), snapshot);
+            throw LogRecovery.corrupt(mismatch(nameOf(snapshot), file.size(), snapshot));
         }
     }
 
-    /** Throws a {@link StorageException} if the snapshot's file is missing or has a wrong size or checksum. */
-    void verify(Snapshot snapshot) {
+    /** Describes the damage if the snapshot's file is missing or has a wrong size or checksum. */
+    Optional<String> findDamage(Snapshot snapshot) {
         if (!hasFile(snapshot)) {
-            return;
+            return Optional.empty();
         }
         var name = nameOf(snapshot);
         if (!storage.list().contains(name)) {
-            throw LogRecovery.corrupt(storage, name, 0, "the snapshot is missing");
+            return Optional.of(LogRecovery.describe(storage, name, 0, "the snapshot is missing"));
         }
         try (var file = storage.open(name)) {
-            if (!matches(new SnapshotInput(file).finish(), snapshot)) {
-                throw damaged(name, file.size(), snapshot);
-            }
+            return matches(new SnapshotInput(file).finish(), snapshot)
+                    ? Optional.empty()
+                    : Optional.of(mismatch(name, file.size(), snapshot));
         }
     }
 
-    private StorageException damaged(String name, long size, Snapshot snapshot) {
-        return LogRecovery.corrupt(
+    private String mismatch(String name, long size, Snapshot snapshot) {
+        return LogRecovery.describe(
                 storage,
                 name,
                 0,

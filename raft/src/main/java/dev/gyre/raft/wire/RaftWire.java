@@ -1,5 +1,6 @@
 package dev.gyre.raft.wire;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.core.codec.CompactForm;
@@ -236,8 +237,13 @@ public sealed interface RaftWire {
      * Reports forwarded proposals that were not appended or are lost. It never names one that may still be committed.
      *
      * @param tickets the tickets that the origin gave to the proposals
+     * @param problem the code of the reason; null from a release before 0.4.0
      */
-    record RaftForwardFailed(String group, List<Long> tickets, String reason) implements OfGroup {}
+    record RaftForwardFailed(String group, List<Long> tickets, String reason, @Nullable String problem) implements OfGroup {
+        public Problem toProblem() {
+            return problem == null ? Problem.unclassified(reason) : new Problem(problem, reason);
+        }
+    }
 
     /** A message by which a node without a log founds or joins a group that admits its members automatically. */
     sealed interface OfEntrance extends RaftWire {

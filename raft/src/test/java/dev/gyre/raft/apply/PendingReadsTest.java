@@ -3,6 +3,7 @@ package dev.gyre.raft.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.ReadOutcome;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,13 +27,13 @@ class PendingReadsTest {
         assertThat(reads.decided(new ReadOutcome.Ready(tickets.getFirst(), 4)))
                 .as("an old ticket")
                 .isEmpty();
-        reads.expire(100, () -> "late");
+        reads.expire(100, () -> RaftProblem.NO_LEADER.problem("late"));
         assertThat(one.outcome()).isInstanceOf(Outcome.Failed.class);
         assertThat(reads.decided(new ReadOutcome.Ready(tickets.getLast(), 4))).containsExactly(three, two);
         assertThat(reads.hasWaiting()).isFalse();
         three.complete(new Outcome.Ok<>(4L));
         assertThat(reads.count()).as("until it is served").isEqualTo(1);
-        reads.expire(200, () -> "behind");
+        reads.expire(200, () -> RaftProblem.CATCHING_UP.problem("behind"));
         assertThat(two.outcome()).isInstanceOf(Outcome.Failed.class).asString().contains("behind");
         assertThat(reads.count()).isZero();
     }

@@ -2,6 +2,7 @@ package dev.gyre.raft.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.spy;
 import static org.mockito.Mockito.when;
 
 import dev.gyre.raft.FakeNode;
@@ -17,6 +18,7 @@ import dev.gyre.raft.storage.GroupIdentity;
 import dev.gyre.raft.storage.LogStorage;
 import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
 import dev.gyre.raft.wire.RaftWire.RaftVote;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,13 +26,13 @@ import org.junit.jupiter.api.Test;
 
 class IdentityCheckTest {
     private final List<GroupIdentity> written = new ArrayList<>();
+    private final FakeNode node = spy(new FakeNode("n0"));
 
     private IdentityCheck checkOf(GroupIdentity stored) {
         return checkOf(stored, 0);
     }
 
     private IdentityCheck checkOf(GroupIdentity stored, long term) {
-        var node = new FakeNode("n0");
         var empty = PersistedState.<byte[]>bootstrap(Membership.of(node.nodeIds()));
         var state = new PersistedState<>(new HardState(term, HardState.NO_VOTE), empty.snapshot(), empty.entries());
         var core = new RaftCore<>("n0", RaftSettings.defaults(), value -> 1, node.random(), state, 0);
@@ -51,7 +53,7 @@ class IdentityCheckTest {
 
         assertThat(check.admits("n1", heartbeat(8L))).isFalse();
         assertThat(check.problem())
-                .hasValueSatisfying(problem -> assertThat(problem).contains("n1 is in ANOTHER GROUP"));
+                .hasValueSatisfying(problem -> assertThat(problem).asString().contains("[foreign-group]", "n1"));
 
         assertThat(check.admits("n1", heartbeat(7L))).isTrue();
         assertThat(check.problem()).isEmpty();
@@ -87,5 +89,19 @@ class IdentityCheckTest {
                 .isFalse();
         assertThat(check.admits("n1", new RaftVote("raft", 6, Position.START, false, 7L)))
                 .isTrue();
+    }
+
+    @Test
+    void strangerThatHasStoppedRemainsAProblemOnlyIfItHasLed() {
+        var check = checkOf(new GroupIdentity(7, true, Position.START, 0));
+        assertThat(check.admits("n1", new RaftVote("raft", 5, Position.START, false, 8L)))
+                .isFalse();
+        assertThat(check.problem()).isPresent();
+        when(node.nowNanos()).thenReturn(Duration.ofMinutes(1).toNanos());
+        assertThat(check.problem()).isEmpty();
+
+        assertThat(check.admits("n2", heartbeat(8L))).isFalse();
+        when(node.nowNanos()).thenReturn(Duration.ofMinutes(2).toNanos());
+        assertThat(check.conflict()).get().asString().contains("n2");
     }
 }

@@ -3,6 +3,7 @@ package dev.gyre.raft.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
 import dev.gyre.raft.replicated.Growth;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -91,5 +92,14 @@ class StateQuotaTest {
         quota.measuredAt(mark, 5_000);
 
         assertThat(quota.isExceeded()).isTrue();
+    }
+
+    @Test
+    void failureToMeasureIsForgottenWhenTheStateIsReplaced() {
+        var quota = new StateQuota(10_000, () -> Long.parseLong("not a size"), () -> 0);
+        quota.measure();
+        assertThat(quota.problem()).map(Problem::code).contains("state-not-measurable");
+        quota.measured(5_000);
+        assertThat(quota.problem()).isEmpty();
     }
 }

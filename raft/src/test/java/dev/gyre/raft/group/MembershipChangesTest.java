@@ -120,7 +120,7 @@ class MembershipChangesTest {
         assertThat(changes.problems(() -> Set.of("a"), node -> Optional.of("two:7000")))
                 .singleElement()
                 .asString()
-                .contains("two:7000");
+                .contains("[new-member-silent]", "two:7000");
         assertThat(changes.problems(() -> Set.of("a", "b"), node -> Optional.empty()))
                 .isEmpty();
     }

@@ -40,7 +40,7 @@ class AdmissionControlTest {
 
         share.update(500);
         assertThat(admission.refusal())
-                .hasValueSatisfying(reason -> assertThat(reason).contains("use 500 bytes"));
+                .hasValueSatisfying(reason -> assertThat(reason).asString().contains("[log-memory-full]", "500"));
         assertThat(admission.memoryRefusal()).isPresent();
 
         share.update(499);

@@ -2,6 +2,7 @@ package dev.gyre.raft.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.raft.FakeNode;
 import dev.gyre.raft.RaftEvent;
@@ -135,7 +136,7 @@ class SlowStateMachineTest {
         }
         assertThat(admission.refusal())
                 .hasValueSatisfying(why -> assertThat(why)
-                        .contains("n2 is behind with applying", "the oldest for 20", "Nothing was done"));
+                        .asString().contains("[catching-up]", "n2", " 20"));
         assertThat(admission.load().lag().toMillis()).isBetween(200L, 210L);
         assertThat(admission.load().refused()).isEqualTo(1);
         do {
@@ -159,13 +160,13 @@ class SlowStateMachineTest {
 
     @Test
     void readAtANodeThatCatchesUpReportsHowFarItIsBehind() {
-        assertThat(admission.readTimeoutReason()).contains("no leader has confirmed");
+        assertThat(admission.readTimeoutReason()).returns("no-leader", Problem::code);
         commit(10);
         turn();
         admission.observe(new RaftWire.RaftAppend(
                 "raft", 1, new Position(10, 1), 5_010, Entries.of(List.of(), OPTIONS.codec()), null, null));
         assertThat(admission.readTimeoutReason())
-                .contains("n2 is behind: it has applied up to entry 10, and 5000 more");
+                .asString().contains("[catching-up]", "10", "5000");
     }
 
     @Test

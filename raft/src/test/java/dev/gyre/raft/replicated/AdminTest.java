@@ -248,11 +248,11 @@ class AdminTest {
         return new Admin.RestoreBegin(state.length, HexFormat.of().formatHex(digest.orThrow()));
     }
 
-    private static <T> Consumer<Outcome<T>> refused(ErrorCode code, String text) {
+    private static <T> Consumer<Outcome<T>> refused(ErrorCode code, String... parts) {
         return outcome -> {
             assertThat(outcome).isInstanceOf(Outcome.Failed.class);
             RpcError error = ((Outcome.Failed<T>) outcome).error();
-            assertThat(error.text()).contains(text);
+            assertThat(error.problem()).asString().contains(parts);
             assertThat(error.code()).isEqualTo(code);
         };
     }
@@ -399,14 +399,14 @@ class AdminTest {
     @Test
     void removingTheNewcomerCancelsItsAddition() {
         run(calm(), operator -> {
-            beginToAddPausedNode(operator, refused(ErrorCode.ABORT, "cancelled"));
+            beginToAddPausedNode(operator, refused(ErrorCode.ABORT, "[group-change-aborted]", "n2"));
             operator.pause(Duration.ofSeconds(1));
             operator.status(
                     "n0",
                     status -> assertThat(status.problems())
                             .singleElement()
                             .asString()
-                            .contains("n2 is being added"));
+                            .contains("n2"));
             operator.ask("n1", () -> new Admin.RemoveMember("n2"), Outcome::orThrow);
             operator.status("n0", status -> assertThat(status.members()).hasSize(2));
         });
@@ -442,7 +442,7 @@ class AdminTest {
             Consumer<Outcome<Admin>> record = reply -> ids.add(((Admin.BackupOk) reply.orThrow()).backup());
             operator.ask("n0", () -> new Admin.Backup(0, 0), record);
             operator.ask("n0", () -> new Admin.Backup(0, 0), record);
-            operator.ask("n0", () -> new Admin.Backup(0, 0), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "2 backups"));
+            operator.ask("n0", () -> new Admin.Backup(0, 0), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "[group-busy]"));
             operator.ask("n0", () -> new Admin.Backup(ids.getFirst(), 1 << 20), Outcome::orThrow);
             operator.ask("n0", () -> new Admin.Backup(0, 0), record);
             operator.pause(Duration.ofSeconds(6)); // both clients have given up
@@ -486,7 +486,7 @@ class AdminTest {
             NODES.forEach(node -> operator.inject(new Fault.Crash(node)));
             NODES.forEach(node -> operator.inject(new Fault.Restart(node)));
             operator.pause(Duration.ofSeconds(3));
-            operator.commit("n1", refused(ErrorCode.PRECONDITION_FAILED, "only 4000 of"));
+            operator.commit("n1", refused(ErrorCode.PRECONDITION_FAILED, "[backup-unreadable]", "4000"));
             operator.upload("n1", BACKUP, 3500, BACKUP.length);
             operator.commit("n2", Outcome::orThrow);
             operator.expectEverywhere(BACKED_UP);
@@ -519,7 +519,7 @@ class AdminTest {
                     List.of("{\"type\":\"ledger\",\"values\":{}}".getBytes(UTF_8), Arrays.copyOf(BACKUP, 700))) {
                 operator.begin("n0", state);
                 operator.upload("n0", state, 0, state.length);
-                operator.commit("n0", refused(ErrorCode.PRECONDITION_FAILED, "belongs to another service"));
+                operator.commit("n0", refused(ErrorCode.PRECONDITION_FAILED, "[backup-unreadable]"));
             }
             var altered = new String(BACKUP, UTF_8).replace("key 17", "key 71").getBytes(UTF_8);
             operator.begin("n0", BACKUP);
@@ -537,7 +537,7 @@ class AdminTest {
             operator.pause(Duration.ofSeconds(62));
             NODES.forEach(node -> operator.status(
                     node, status -> assertThat(status.problems()).isEmpty()));
-            operator.commit("n0", refused(ErrorCode.PRECONDITION_FAILED, "not in progress"));
+            operator.commit("n0", refused(ErrorCode.PRECONDITION_FAILED, "[restore-not-in-progress]"));
         });
     }
 
@@ -546,19 +546,19 @@ class AdminTest {
         var mixed = calm().<Msg, RaftEvent<Command<Msg>>>running(
                         Msg.class, node -> node.nodeId().equals("n2") ? earlierRelease(node) : replica(node));
         run(mixed, operator -> {
-            operator.ask("n0", () -> beginOf(BACKUP), refused(ErrorCode.PRECONDITION_FAILED, "n2 runs a release"));
+            operator.ask("n0", () -> beginOf(BACKUP), refused(ErrorCode.PRECONDITION_FAILED, "[member-outdated]", "n2"));
             operator.ask(
                     "n0",
                     () -> new Admin.RestorePart(1, 0, new byte[1]),
-                    refused(ErrorCode.PRECONDITION_FAILED, "not in progress"));
+                    refused(ErrorCode.PRECONDITION_FAILED, "[restore-not-in-progress]"));
             operator.maintain(
-                    "n0", new Maintenance.Drain("n2"), refused(ErrorCode.PRECONDITION_FAILED, "n2 runs a release"));
+                    "n0", new Maintenance.Drain("n2"), refused(ErrorCode.PRECONDITION_FAILED, "[member-outdated]", "n2"));
             operator.lead("n0");
             operator.ask("n0", () -> new Admin.Transfer("n2"), Outcome::orThrow);
-            operator.ask("n0", () -> new Admin.Transfer("n1"), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "n2 leads"));
+            operator.ask("n0", () -> new Admin.Transfer("n1"), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "[not-leader]", "n2 leads"));
             operator.inject(new Fault.Pause("n2"));
             operator.pause(Duration.ofSeconds(2));
-            operator.ask("n0", () -> beginOf(BACKUP), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "n2 does not answer"));
+            operator.ask("n0", () -> beginOf(BACKUP), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "[member-silent]", "n2"));
         });
     }
 
@@ -612,7 +612,7 @@ class AdminTest {
                     if (outcome instanceof Outcome.Ok) {
                         accepted.incrementAndGet();
                     } else {
-                        AdminTest.<Msg>refused(ErrorCode.ABORT, "--state-quota").accept(outcome);
+                        AdminTest.<Msg>refused(ErrorCode.ABORT, "[state-quota-exceeded]").accept(outcome);
                     }
                 });
                 operator.pause(Duration.ofMillis(100));
@@ -620,9 +620,9 @@ class AdminTest {
             operator.status("n0", status -> {
                 assertThat(accepted).hasValueBetween(7, 9);
                 assertThat(status.quotaBytes()).contains(4096L);
-                assertThat(status.problems()).anyMatch(text -> text.contains("exceeds the quota"));
+                assertThat(status.problems()).anyMatch(text -> text.contains("4096"));
             });
-            operator.ask("n0", () -> beginOf(new byte[7000]), refused(ErrorCode.PRECONDITION_FAILED, "too much"));
+            operator.ask("n0", () -> beginOf(new byte[7000]), refused(ErrorCode.PRECONDITION_FAILED, "[state-quota-exceeded]"));
             for (var key : List.of("absent", "key0", "key1", "key2", "key3")) {
                 operator.step(() -> operator.client.call("n1", new Msg.Remove(key), TIMEOUT), Outcome::orThrow);
             }

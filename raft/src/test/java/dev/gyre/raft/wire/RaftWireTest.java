@@ -193,7 +193,7 @@ class RaftWireTest {
         var beats = new RaftBeats(
                 List.of(new Beat("g", 3, 7L, 1, -5L, null), new Beat("h", 4, null, 2, null, null)), null, null);
         assertThat(overTheWire(beats)).isEqualTo(beats);
-        var failed = new RaftForwardFailed("g", List.of(1L, 1L << 52), "n0 leads");
+        var failed = new RaftForwardFailed("g", List.of(1L, 1L << 52), "n0 leads", null);
         assertThat(overTheWire(failed)).isEqualTo(failed);
     }
 

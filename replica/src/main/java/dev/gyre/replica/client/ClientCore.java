@@ -152,7 +152,7 @@ public final class ClientCore<C, R> {
                 timeout,
                 () -> exchange.abandon(new RpcError(
                         ErrorCode.TEMPORARILY_UNAVAILABLE,
-                        "no member has answered within " + timeout + ": " + exchange.lastError())));
+                        exchange.lastError().prefixed("no member has answered within " + timeout + ": "))));
         var reply = exchange.start();
         reply.whenDone(outcome -> cancelTimeout.run());
         return reply;

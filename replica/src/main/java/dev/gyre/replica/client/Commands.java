@@ -2,8 +2,10 @@ package dev.gyre.replica.client;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * timer serves the timeouts of all commands.
  */
 final class Commands {
+    private static final Problem CLOSED = RaftProblem.CLIENT_CLOSED.problem("the client has been closed");
+
     /** The number of commands that may wait for the window, so that a cluster that is down cannot fill the heap. */
     private static final int MAX_WAITING = 1 << 16;
 
@@ -55,8 +59,8 @@ final class Commands {
     void submit(Submission submission) {
         if (waiting.size() >= MAX_WAITING || isClosed) {
             var reason = isClosed
-                    ? "the client has been closed"
-                    : MAX_WAITING + " commands of this client are already waiting";
+                    ? CLOSED
+                    : RaftProblem.GROUP_BUSY.problem(MAX_WAITING + " commands of this client are already waiting");
             submission.complete(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, reason)));
             return;
         }
@@ -109,7 +113,7 @@ final class Commands {
         session = null;
         unapplied.reversed().forEach(waiting::addFirst);
         if (isClosed) {
-            failWaiting(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "the client has been closed"));
+            failWaiting(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, CLOSED));
         } else {
             endListeners.forEach(listener -> listener.accept(opened.session()));
             send();
@@ -143,7 +147,7 @@ final class Commands {
                 .min()
                 .ifPresent(left -> watchDeadline(now + Math.max(left, TIMEOUT_PRECISION_NANOS)));
 
-        var lastError = session != null ? session.lastError() : opening != null ? opening.lastError() : "";
+        var lastError = session != null ? session.lastError() : opening != null ? opening.lastError() : Problem.unclassified("");
         if (opening != null && waiting.isEmpty()) {
             opening.abandon(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, lastError));
         }
@@ -153,13 +157,13 @@ final class Commands {
                 submission.complete(Outcome.of(new RpcError(
                         ErrorCode.TIMEOUT,
                         "the command may or may not have been applied within " + submission.timeout + ": "
-                                + lastError)));
+                                + lastError.text())));
             }
         }
-        var reason = session == null ? lastError : "earlier commands are still unanswered: " + lastError;
+        var reason = session == null ? lastError : lastError.prefixed("earlier commands are still unanswered: ");
         unsent.forEach(submission -> submission.complete(Outcome.of(new RpcError(
                 ErrorCode.TEMPORARILY_UNAVAILABLE,
-                "the command could not be sent within " + submission.timeout + ": " + reason))));
+                reason.prefixed("the command could not be sent within " + submission.timeout + ": ")))));
         send();
     }
 
@@ -167,7 +171,7 @@ final class Commands {
     Promise<?> close(Duration timeout) {
         send();
         isClosed = true;
-        failWaiting(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "the client has been closed"));
+        failWaiting(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, CLOSED));
         var closing = session;
         if (closing == null) {
             return Promises.ok(true);

@@ -1,7 +1,9 @@
 package dev.gyre.replica.client;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.replica.wire.Wire;
@@ -32,7 +34,7 @@ final class Exchange {
     private final Backoff backoff = new Backoff();
     private final long startNanos;
     private boolean hasWarned;
-    private String lastError = "no reply has arrived";
+    private Problem lastError = NodeProblem.NODE_UNREACHABLE.problem("no reply has arrived");
 
     Exchange(Transport transport, Wire.Request request, Duration attemptTimeout) {
         this.transport = transport;
@@ -69,7 +71,7 @@ final class Exchange {
         }
     }
 
-    String lastError() {
+    Problem lastError() {
         return lastError;
     }
 
@@ -83,7 +85,7 @@ final class Exchange {
             }
             var error = passingError(outcome);
             if (error.isPresent()) {
-                lastError = error.get().text();
+                lastError = error.get().problem();
                 if (!hasWarned && transport.nowNanos() - startNanos > WARNING_NANOS) {
                     hasWarned = true;
                     log.warn("no member has answered {}, which is still being retried: {}", request, lastError);

@@ -1,7 +1,10 @@
 package dev.gyre.replica.client;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.wire.Answer;
 import dev.gyre.replica.wire.Command;
@@ -58,7 +61,7 @@ final class Session {
     private boolean isProbing;
     private boolean isPausing;
     private boolean isEnded;
-    private String lastError = "no reply has arrived";
+    private Problem lastError = NodeProblem.NODE_UNREACHABLE.problem("no reply has arrived");
     private long lastSentNanos;
     private Runnable cancelKeepAlive = () -> {};
 
@@ -87,7 +90,7 @@ final class Session {
         return opened.session();
     }
 
-    String lastError() {
+    Problem lastError() {
         return lastError;
     }
 
@@ -174,7 +177,7 @@ final class Session {
         }
         var error = Exchange.passingError(outcome);
         if (error.isPresent()) {
-            lastError = error.get().text();
+            lastError = error.get().problem();
             lastSentNanos -= submissions.isEmpty() ? opened.keepAliveNanos() : 0; // so that it is soon repeated
             goBack(isCurrent, true);
         } else if (outcome instanceof Outcome.Failed<Wire>(var refusal)) {
@@ -216,11 +219,11 @@ final class Session {
             isProbing &= !isCurrent;
             backoff.reset();
         } else if (answers.get(postponed).equals(new Answer.Postponed(true)) && isCurrent) {
-            lastError = "the session has no room for more answers";
+            lastError = RaftProblem.GROUP_BUSY.problem("the session has no room for more answers");
             window = Math.clamp(request.first() + postponed - 1 - request.acknowledged(), 1, window);
             goBack(true, request.first() + postponed == request.acknowledged() + 1);
         } else {
-            lastError = "an earlier command has not been applied yet";
+            lastError = RaftProblem.GROUP_BUSY.problem("an earlier command has not been applied yet");
             goBack(isCurrent, true);
         }
     }
@@ -258,7 +261,7 @@ final class Session {
                 submission.sends = 0;
                 unapplied.add(submission);
             } else {
-                submission.completeInDoubt("its session has ended");
+                submission.completeInDoubt(RaftProblem.SESSION_ENDED.problem("its session has ended"));
             }
         }
         acknowledged = lastSequence;

@@ -2,6 +2,7 @@ package dev.gyre.replica.client;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.replica.wire.Answer;
 import java.time.Duration;
@@ -42,14 +43,14 @@ public abstract class Submission {
     /** Ends with an error of one copy. If there were others, one of them may have been applied. */
     final void reject(RpcError error) {
         if (sends > 1 && error.isDefinite()) {
-            completeInDoubt("a retry was refused: " + error.text());
+            completeInDoubt(error.problem().prefixed("a retry was refused: "));
         } else {
             complete(Outcome.of(error));
         }
     }
 
-    final void completeInDoubt(String reason) {
+    final void completeInDoubt(Problem reason) {
         complete(
-                Outcome.of(new RpcError(ErrorCode.TIMEOUT, "the command may or may not have been applied: " + reason)));
+                Outcome.of(new RpcError(ErrorCode.TIMEOUT, reason.prefixed("the command may or may not have been applied: "))));
     }
 }

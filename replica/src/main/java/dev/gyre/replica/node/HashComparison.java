@@ -1,7 +1,9 @@
 package dev.gyre.replica.node;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Problem;
 import dev.gyre.core.SimulationHooks;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.Engine;
@@ -54,7 +56,7 @@ final class HashComparison {
     private final SortedMap<String, Long> diverged = new TreeMap<>();
 
     private Duration lastDuration = Duration.ZERO;
-    private Optional<String> failure = Optional.empty();
+    private Optional<Problem> failure = Optional.empty();
 
     /** @param version the version of this member's program */
     HashComparison(
@@ -90,7 +92,7 @@ final class HashComparison {
         engine.scan("hash the state", index, storage::hash, hash -> {
             lastDuration = Duration.ofNanos(node.nowNanos() - startNanos);
             failure = hash.failure()
-                    .map(cause -> "the state cannot be hashed, so it is not compared: " + Attempt.describe(cause));
+                    .map(cause -> RaftProblem.STATE_NOT_HASHABLE.problem("the state cannot be hashed, so it is not compared: " + Attempt.describe(cause)));
             if (failure.isEmpty()) {
                 hash.get().ifPresent(value -> computed(index, value));
             }
@@ -136,16 +138,16 @@ final class HashComparison {
         gauge.accept(diverged.size());
     }
 
-    List<String> problems() {
-        var problems = new ArrayList<String>();
+    List<Problem> problems() {
+        var problems = new ArrayList<Problem>();
         failure.ifPresent(problems::add);
         diverged.forEach((member, index) -> problems.add(describe(member, index)));
         return problems;
     }
 
-    private static String describe(String member, long index) {
-        return "the state of " + member + " differs from this node's since index " + index + " at the latest. The"
+    private static Problem describe(String member, long index) {
+        return RaftProblem.STATE_DIVERGED.problem("the state of " + member + " differs from this node's since index " + index + " at the latest. The"
                 + " machine is not deterministic, or the nodes run different programs under the same version. Correct"
-                + " the program, and replace the nodes whose state is wrong";
+                + " the program, and replace the nodes whose state is wrong");
     }
 }

@@ -3,11 +3,13 @@ package dev.gyre.replica.node;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Timer;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.core.RoleName;
@@ -64,7 +66,7 @@ final class Leadership {
     private long attempt;
 
     /** Why this member cannot serve as the leader although it may be elected, if there is a reason. */
-    private Optional<String> suspension = Optional.empty();
+    private Optional<Problem> suspension = Optional.empty();
 
     /** @param leaders creates the leader of a term */
     Leadership(
@@ -125,7 +127,7 @@ final class Leadership {
     }
 
     /** Ends this member's leadership, if it has one, and keeps it from beginning another until {@link #resume}. */
-    void suspend(String reason) {
+    void suspend(Problem reason) {
         suspension = Optional.of(reason);
         resign();
         serveWaiting();
@@ -161,7 +163,7 @@ final class Leadership {
         }
         var started = Promises.andThen(engine.readCurrent(() -> true), current -> {
             if (!isCurrent(own)) {
-                return Promises.<Boolean>unavailable("the leader has changed");
+                return Promises.<Boolean>unavailable(RaftProblem.NOT_LEADER.problem("the leader has changed"));
             }
             var candidate = leaders.apply(electedTerm);
             return candidate.prepare().map(token -> isCurrent(own) && lead(candidate, token));
@@ -211,9 +213,10 @@ final class Leadership {
         return waiting.getLast().reply;
     }
 
-    private String whyNotServing() {
-        return node.nodeId()
-                + (leaderId.isEmpty() ? " knows no leader" : " has been elected, and is still catching up");
+    private Problem whyNotServing() {
+        return leaderId.isEmpty()
+                ? RaftProblem.NO_LEADER.problem(node.nodeId() + " knows no leader")
+                : RaftProblem.CATCHING_UP.problem(node.nodeId() + " has been elected, and is still catching up");
     }
 
     private void serveWaiting() {
@@ -236,7 +239,7 @@ final class Leadership {
     /** Passes a request to another member that leads. */
     Promise<Wire> forward(Wire.Request request, boolean mayForward) {
         if (leaderId.isEmpty() || !mayForward) {
-            return Promises.unavailable(leaderId.map(id -> id + " leads").orElseGet(this::whyNotServing));
+            return Promises.unavailable(leaderId.map(id -> RaftProblem.NOT_LEADER.problem(id + " leads")).orElseGet(this::whyNotServing));
         }
         var target = leaderId.get();
         var reply = new Promise<Wire>();
@@ -252,7 +255,7 @@ final class Leadership {
                 reply.complete(
                         outcome instanceof Outcome.Failed<Wire>(var error)
                                         && error.code().equals(ErrorCode.PERMISSION_DENIED)
-                                ? Promises.<Wire>unavailable(error.text()).outcome()
+                                ? Promises.<Wire>unavailable(RaftProblem.NOT_A_MEMBER.problem(error.text())).outcome()
                                 : outcome);
             }
         });

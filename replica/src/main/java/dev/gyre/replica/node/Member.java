@@ -3,7 +3,9 @@ package dev.gyre.replica.node;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
@@ -11,6 +13,7 @@ import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.loop.Gate;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.AdministeredGroup;
 import dev.gyre.raft.admin.Promises;
@@ -56,7 +59,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
         RaftService<Entry> addRaft(RaftOptions<Entry> options, Consumer<RaftEvent<Entry>> events);
 
         /** Makes that group available to operators. */
-        AdministeredGroup administer(RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems);
+        AdministeredGroup administer(RaftService<?> raft, RaftOptions<?> options, Supplier<List<Problem>> problems);
     }
 
     /** Where a request comes from. */
@@ -297,17 +300,17 @@ public final class Member<C, R, S extends Machine<C, R>> {
         }
     }
 
-    private List<String> ownProblems() {
+    private List<Problem> ownProblems() {
         var summary = applier.summary();
-        var problems = new ArrayList<String>();
+        var problems = new ArrayList<Problem>();
         recovery.problem().ifPresent(problems::add);
         machine.problem().ifPresent(problems::add);
         engine.refusal().filter(reason -> summary.logIndex() > 0).ifPresent(problems::add);
         problems.addAll(engine.problems());
         problems.addAll(hashes.problems());
         if (summary.areSessionsFull()) {
-            problems.add("the group has " + summary.sessions() + " sessions, so each new client evicts the longest idle"
-                    + " one. Close clients that are no longer needed, or shorten the session timeout");
+            problems.add(RaftProblem.SESSIONS_FULL.problem("the group has " + summary.sessions() + " sessions, so each new client evicts the longest idle"
+                    + " one. Close clients that are no longer needed, or shorten the session timeout"));
         }
         return problems;
     }
@@ -316,7 +319,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
 
     /** Commits and closes the machine, after the group has been stopped at a node that keeps running. */
     Promise<Boolean> stop() {
-        leadership.suspend("the group has been stopped at this node");
+        leadership.suspend(RaftProblem.GROUP_STOPPED.problem("the group has been stopped at this node"));
         recovery.stop();
         meters.unregister();
         return engine.stop();
@@ -324,7 +327,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
 
     /** Commits and closes the machine, when the node has handled its last event. */
     void shutDown() {
-        leadership.suspend("the node is shutting down");
+        leadership.suspend(NodeProblem.NODE_STOPPING.problem("the node is shutting down"));
         try {
             engine.close(true);
         } catch (IOException e) {

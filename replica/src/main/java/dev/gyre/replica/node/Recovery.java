@@ -4,8 +4,10 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.engine.Engine;
@@ -157,14 +159,14 @@ final class Recovery {
     }
 
     /** Returns what an operator has to know while the machine is halted. */
-    Optional<String> problem() {
-        return failure.map(cause -> "the machine of " + node.nodeId() + " has halted at index "
+    Optional<Problem> problem() {
+        return failure.map(cause -> RaftProblem.MACHINE_HALTED.problem("the machine of " + node.nodeId() + " has halted at index "
                 + cause.call().logIndex()
                 + ", because " + cause.description()
                 + ". If the group has not gone on within seconds, run a program that can apply the command, or"
                 + " have the group refuse it with \"raft-admin refuse "
                 + cause.call().logIndex() + groupFlag
-                + "\". That undoes the command even if a client has been told that it succeeded");
+                + "\". That undoes the command even if a client has been told that it succeeded"));
     }
 
     /** Returns this member's answer to a probe. */
@@ -194,14 +196,14 @@ final class Recovery {
         }
         var cause = failure.filter(halt -> halt.call().logIndex() == request.logIndex() && !isRollingBack);
         if (cause.isEmpty()) {
-            return refusal("the machine of the leader " + node.nodeId() + " has not halted at index "
-                    + request.logIndex() + ": see the problems in the status");
+            return refusal(RaftProblem.COMMAND_NOT_REFUSABLE.problem("the machine of the leader " + node.nodeId() + " has not halted at index "
+                    + request.logIndex() + ": see the problems in the status"));
         }
         return decide(cause.get(), true);
     }
 
-    private static Promise<Wire> refusal(String text) {
-        return Promise.of(Outcome.of(new RpcError(ErrorCode.PRECONDITION_FAILED, text)));
+    private static Promise<Wire> refusal(Problem reason) {
+        return Promise.of(Outcome.of(new RpcError(ErrorCode.PRECONDITION_FAILED, reason)));
     }
 
     /** Proposes to refuse the call if this member leads and may do so, and stops this member if the fault is its own. */
@@ -234,7 +236,7 @@ final class Recovery {
                 node.vitalSignals().send(() -> {
                     throw violation;
                 });
-                return refusal(entry.getKey() + " has applied the command");
+                return refusal(RaftProblem.COMMAND_NOT_REFUSABLE.problem(entry.getKey() + " has applied the command"));
             }
             if (report.haltedAt().equals(Optional.of(call))) {
                 halted.add(entry.getKey());
@@ -242,14 +244,14 @@ final class Recovery {
             }
         }
         if (leadership.electedTerm() == 0 || !members.isMajorityWith(halted)) {
-            return Promises.unavailable("a command is refused only when the leader and a majority have halted at it");
+            return Promises.unavailable(RaftProblem.COMMAND_NOT_REFUSABLE.problem("a command is refused only when the leader and a majority have halted at it"));
         }
         if (!applier.summary().isBinary()
                 && !(census.silent().isEmpty() && census.outdated().isEmpty())) {
-            return refusal("to refuse a command, every member must be running release 0.3.0 of Gyre or a later one");
+            return refusal(RaftProblem.MEMBER_OUTDATED.problem("to refuse a command, every member must be running release 0.3.0 of Gyre or a later one"));
         }
         if (!isOrdered && !isUnacknowledged) {
-            return refusal("only an operator can refuse a command that may have been acknowledged");
+            return refusal(RaftProblem.COMMAND_NOT_REFUSABLE.problem("only an operator can refuse a command that may have been acknowledged"));
         }
         var decision = new Entry.Refuse(call, "the group has refused the command, because " + cause.description());
         return Promises.andThen(
@@ -284,7 +286,7 @@ final class Recovery {
 
     private void rollBack() {
         isRollingBack = true;
-        leadership.suspend("the machine of " + node.nodeId() + " is being rolled back");
+        leadership.suspend(RaftProblem.MACHINE_HALTED.problem("the machine of " + node.nodeId() + " is being rolled back"));
         engine.rollBack(() -> {
             isRollingBack = false;
             failure = Optional.empty();

@@ -7,6 +7,7 @@ import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Principal;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
@@ -15,6 +16,7 @@ import dev.gyre.core.loop.LogText;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.AdministeredGroup;
 import dev.gyre.raft.admin.NodeAdmin;
@@ -98,7 +100,7 @@ public final class ReplicaNode {
 
             @Override
             public AdministeredGroup administer(
-                    RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems) {
+                    RaftService<?> raft, RaftOptions<?> options, Supplier<List<Problem>> problems) {
                 admin = NodeAdmin.embed(node, raft, options, () -> withFurtherProblems(problems.get()));
                 return admin.main();
             }
@@ -128,7 +130,7 @@ public final class ReplicaNode {
 
             @Override
             public AdministeredGroup administer(
-                    RaftService<?> raft, RaftOptions<?> options, Supplier<List<String>> problems) {
+                    RaftService<?> raft, RaftOptions<?> options, Supplier<List<Problem>> problems) {
                 return admin().add(raft, options, problems);
             }
         };
@@ -227,7 +229,7 @@ public final class ReplicaNode {
         return Promises.andThen(
                 machine,
                 deleted -> members.containsKey(name)
-                        ? Promises.unavailable("the group \"" + name + "\" was started while it was being deleted")
+                        ? Promises.unavailable(RaftProblem.GROUP_STARTING.problem("the group \"" + name + "\" was started while it was being deleted"))
                         : groups().delete(name));
     }
 
@@ -256,24 +258,21 @@ public final class ReplicaNode {
                 .toList();
     }
 
-    /** The status of the main group is what operators look at, so it has the problems of all. */
-    private List<String> withFurtherProblems(List<String> own) {
+    /** Adds the further groups that do not serve to the problems of the main group, which operators look at. */
+    private List<Problem> withFurtherProblems(List<Problem> own) {
         var problems = new ArrayList<>(own);
         members.forEach((name, member) -> {
-            if (!name.equals(Wire.MAIN)) {
-                member.admin().problems().forEach(problem -> problems.add("group " + name + ": " + problem));
-                if (member.leader().isEmpty()) {
-                    problems.add("group " + name + ": " + node.nodeId()
+            if (!name.equals(Wire.MAIN) && member.leader().isEmpty()) {
+                    problems.add(RaftProblem.NO_LEADER.problem("group " + name + ": " + node.nodeId()
                             + " knows no leader. If this lasts, check that a majority of its members has added it."
-                            + " A new group may also wait until all nodes run");
-                }
+                            + " A new group may also wait until all nodes run"));
             }
         });
         var running = new TreeSet<>(groups().names());
         storedGroups().stream()
                 .filter(name -> !running.contains(name))
-                .forEach(name -> problems.add("group " + name + ": it has files at " + node.nodeId()
-                        + ", but is not running there. Add it again, or delete it"));
+                .forEach(name -> problems.add(RaftProblem.GROUP_STOPPED.problem("group " + name + ": it has files at " + node.nodeId()
+                        + ", but is not running there. Add it again, or delete it")));
         return problems;
     }
 
@@ -284,8 +283,8 @@ public final class ReplicaNode {
         if (member == null) {
             throw new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    node.nodeId() + " has no group \"" + LogText.truncate(name)
-                            + "\": check the name, or ask another node");
+                    RaftProblem.UNKNOWN_GROUP.problem(node.nodeId() + " has no group \"" + LogText.truncate(name)
+                            + "\": check the name, or ask another node"));
         }
         return member;
     }

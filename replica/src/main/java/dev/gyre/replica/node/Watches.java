@@ -5,6 +5,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.Engine;
@@ -79,7 +80,7 @@ final class Watches {
                     .map(Attempt::get);
         }
         if (openCount >= MAX_WAITING) {
-            return Promises.unavailable(MAX_WAITING + " watches are already waiting");
+            return Promises.unavailable(RaftProblem.GROUP_BUSY.problem(MAX_WAITING + " watches are already waiting"));
         }
         var poll = new Poll(watch.prefix(), watch.after().getAsLong(), watch.isFirst());
         long logIndex = applier.summary().logIndex();

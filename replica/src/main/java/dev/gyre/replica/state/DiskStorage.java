@@ -1,5 +1,7 @@
 package dev.gyre.replica.state;
 
+import dev.gyre.core.Problem;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.engine.Folders;
 import dev.gyre.raft.engine.State;
 import dev.gyre.replica.DiskMachine;
@@ -62,8 +64,8 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     }
 
     @Override
-    public Optional<String> obstacle() {
-        return isClosed || isBroken ? Optional.of("the replica has stopped") : super.obstacle();
+    public Optional<Problem> obstacle() {
+        return isClosed || isBroken ? Optional.of(RaftProblem.GROUP_STOPPED.problem("the replica has stopped")) : super.obstacle();
     }
 
     @Override

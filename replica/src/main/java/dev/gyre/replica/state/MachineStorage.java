@@ -1,6 +1,7 @@
 package dev.gyre.replica.state;
 
 import dev.gyre.core.InvariantViolation;
+import dev.gyre.core.Problem;
 import dev.gyre.raft.engine.State;
 import dev.gyre.replica.DiskMachine;
 import dev.gyre.replica.Machine;
@@ -74,7 +75,7 @@ public abstract sealed class MachineStorage<C, R, S extends Machine<C, R>> permi
     public abstract Optional<S> comparable();
 
     /** Returns why the state must be neither read nor stored for now, if that is so. */
-    public Optional<String> obstacle() {
+    public Optional<Problem> obstacle() {
         return replicated.obstacle();
     }
 
@@ -86,7 +87,7 @@ public abstract sealed class MachineStorage<C, R, S extends Machine<C, R>> permi
     void resetTo(S initial) {
         used.removeIf(earlier -> earlier.refersTo(null));
         if (used.stream().anyMatch(earlier -> earlier.refersTo(initial))) {
-            throw new InvariantViolation(replicated.obstacle().orElse("") + ". A rollback needs a new machine, but the"
+            throw new InvariantViolation(replicated.obstacle().map(Problem::text).orElse("") + ". A rollback needs a new machine, but the"
                     + " factory has returned one that was in use: let it create a new one on each call");
         }
         used.add(new WeakReference<>(initial));

@@ -3,7 +3,9 @@ package dev.gyre.replica.state;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.Engine;
 import dev.gyre.raft.engine.StateQuota;
@@ -70,7 +72,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     private long evictions;
     private long failedQueries;
     private long droppedCalls;
-    private volatile Optional<String> problem = Optional.empty();
+    private volatile Optional<Problem> problem = Optional.empty();
     private Optional<Failure> failure = Optional.empty();
 
     ReplicatedMachine(Program<C, R, S> program, S machine) {
@@ -133,7 +135,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
             return done();
         }
         if (term != entry.term()) {
-            return unavailable("the leader has changed");
+            return unavailable(RaftProblem.NOT_LEADER.problem("the leader has changed"));
         }
         requireSameGroup(entry.group());
         counters.group = entry.group();
@@ -172,7 +174,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         return new Outcome.Ok<>(new Wire.Done());
     }
 
-    private static Outcome<Wire> unavailable(String reason) {
+    private static Outcome<Wire> unavailable(Problem reason) {
         return Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, reason));
     }
 
@@ -206,8 +208,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         return ledger.open(session)
                 ? new Outcome.Ok<>(
                         new Wire.Opened(session, observesSessions ? timeoutNanos / KEEP_ALIVES_PER_TIMEOUT : 0))
-                : unavailable("there is no room for another session (the limit is " + Ledger.MAX_SESSIONS
-                        + "): close clients that are no longer needed");
+                : unavailable(RaftProblem.SESSIONS_FULL.problem("there is no room for another session (the limit is " + Ledger.MAX_SESSIONS
+                        + "): close clients that are no longer needed"));
     }
 
     private List<Answer> submit(Entry.Commands batch, Calls<C, R> calls) {
@@ -306,6 +308,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     /** Continues with a machine from a backup. */
     void restore(S restored, Backup backup) {
         machine = restored;
+        problem = Optional.empty();
         var counters = ledger.counters;
         counters.version = Math.max(counters.version, backup.version());
         counters.fencingToken = Math.max(counters.fencingToken, backup.fencingToken());
@@ -343,12 +346,12 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
 
     private void dropped(String reason) {
         problem = Optional.of(
-                "timers or ends of sessions have had no effect (" + ++droppedCalls + " since this node started)."
-                        + " Correct the machine, and repair its state with a command. The last one: " + reason);
+                RaftProblem.MACHINE_CALLS_DROPPED.problem("timers or ends of sessions have had no effect (" + ++droppedCalls + " since this node started)."
+                        + " Correct the machine, and repair its state with a command. The last one: " + reason));
     }
 
     /** Returns what an operator has to know about calls that were refused. Any thread may call this. */
-    public Optional<String> problem() {
+    public Optional<Problem> problem() {
         return problem;
     }
 
@@ -358,9 +361,9 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         return refused.isEmpty() ? Optional.empty() : Optional.of(refused.last());
     }
 
-    Optional<String> obstacle() {
+    Optional<Problem> obstacle() {
         return failure.map(halt ->
-                "the state machine has halted at index " + halt.call().logIndex() + ", because " + halt.description());
+                RaftProblem.MACHINE_HALTED.problem("the state machine has halted at index " + halt.call().logIndex() + ", because " + halt.description()));
     }
 
     // ---- reads

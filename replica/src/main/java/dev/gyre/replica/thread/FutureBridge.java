@@ -2,8 +2,10 @@ package dev.gyre.replica.thread;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.client.ClientCore;
 import dev.gyre.replica.client.Submission;
@@ -39,7 +41,7 @@ public final class FutureBridge {
     private final Queue<Runnable> requests = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isTakeScheduled = new AtomicBoolean();
     private final Set<CompletableFuture<?>> pending = ConcurrentHashMap.newKeySet();
-    private volatile Optional<String> endReason = Optional.empty();
+    private volatile Optional<Problem> endReason = Optional.empty();
 
     /**
      * @param loop runs actions on the one thread, or discards them once that has ended
@@ -102,7 +104,7 @@ public final class FutureBridge {
     private void start(CompletableFuture<?> future, Runnable request) {
         pending.add(future);
         var refusal =
-                pending.size() > MAX_PENDING ? Optional.of(MAX_PENDING + " requests are already waiting") : endReason;
+                pending.size() > MAX_PENDING ? Optional.of(RaftProblem.GROUP_BUSY.problem(MAX_PENDING + " requests are already waiting")) : endReason;
         if (refusal.isPresent()) {
             pending.remove(future);
             future.completeExceptionally(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, refusal.get()));
@@ -173,10 +175,10 @@ public final class FutureBridge {
     }
 
     /** Completes the pending requests, with an unknown outcome if they have none yet, and fails all later ones. */
-    public void end(String reason) {
+    public void end(Problem reason) {
         endReason = Optional.of(reason);
         completions.runEachAlone();
-        var error = new RpcError(ErrorCode.TIMEOUT, "the outcome is unknown, because " + reason);
+        var error = new RpcError(ErrorCode.TIMEOUT, reason.prefixed("the outcome is unknown, because "));
         for (var future : List.copyOf(pending)) {
             if (pending.remove(future)) {
                 Thread.startVirtualThread(() -> future.completeExceptionally(error));

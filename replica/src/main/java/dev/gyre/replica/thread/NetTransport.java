@@ -3,6 +3,7 @@ package dev.gyre.replica.thread;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.net.NetClient;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.client.Transport;
@@ -62,7 +63,7 @@ public final class NetTransport implements Transport, Executor, AutoCloseable {
     private Promise<Wire> callOutdated(Wire.Request request, Duration timeout) {
         var outdated = jsonClient();
         return outdated == null
-                ? Promises.unavailable("the client has been closed")
+                ? Promises.unavailable(RaftProblem.CLIENT_CLOSED.problem("the client has been closed"))
                 : json.call(request, message -> promiseOf(outdated.call(message, timeout), this));
     }
 

@@ -4,6 +4,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.replica.Encoded;
@@ -129,7 +130,7 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
                                     embed(command.bytes(), commands)))
                             .map(this::toWire));
         }
-        return Promises.unavailable("a member runs a release of Gyre before 0.3.0, which cannot serve this request");
+        return Promises.unavailable(RaftProblem.MEMBER_OUTDATED.problem("a member runs a release of Gyre before 0.3.0, which cannot serve this request"));
     }
 
     /** Sends each command of a request alone, and combines the replies. */
