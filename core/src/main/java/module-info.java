@@ -38,6 +38,12 @@ module dev.gyre.core {
             dev.gyre.raft,
             dev.gyre.replica,
             dev.gyre.stream;
+    exports dev.gyre.core.config to
+            dev.gyre.maelstrom,
+            dev.gyre.net,
+            dev.gyre.raft,
+            dev.gyre.replica,
+            dev.gyre.stream;
     exports dev.gyre.core.disk to
             dev.gyre.stream;
     exports dev.gyre.core.harness to

@@ -26,6 +26,7 @@ class DeterminismTest {
     /** The packages that may read clocks, start threads and do I/O. */
     private static final String[] HOSTS = {
         "dev.gyre.core.host..",
+        "dev.gyre.core.config..", // reads the settings of hosts
         "dev.gyre.core.security..", // reloads the credentials of hosts and clients from files
         "dev.gyre.net..",
         "dev.gyre.admin..", // a client, which waits for the answers of nodes

@@ -5,11 +5,11 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.config.Configuration;
 import dev.gyre.core.host.NetworkHost;
 import dev.gyre.core.host.NodeConfig;
 import dev.gyre.core.host.StdioHost;
-import dev.gyre.core.loop.InvalidSetting;
-import dev.gyre.net.host.SettingsParser;
+import dev.gyre.core.config.InvalidSetting;
 import dev.gyre.net.host.ShutdownSignals;
 import dev.gyre.net.training.TrainingRequests;
 import dev.gyre.net.training.TrainingRun;
@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -59,7 +60,7 @@ public final class NetHost implements NetworkHost {
     public <M, S> int run(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
         disableDnsCache();
         try {
-            var config = NodeConfig.read(arguments.toArray(String[]::new));
+            var config = Configuration.of(Configuration.Kind.NODE, arguments);
             var training = System.getProperty(TRAINING_PROPERTY);
             return training == null
                     ? serve(payloads, factory, config)
@@ -77,10 +78,10 @@ public final class NetHost implements NetworkHost {
         }
     }
 
-    private static <M, S> int serve(Class<M> payloads, ServiceFactory<M, S> factory, NodeConfig config) {
+    private static <M, S> int serve(Class<M> payloads, ServiceFactory<M, S> factory, Configuration config) {
         var parser = new SettingsParser(config);
         var settings = parser.settings();
-        var node = start(settings, parser.options(), payloads, config.checking(factory));
+        var node = start(settings, parser.options(), payloads, parser.configuring(factory));
         ShutdownSignals.handle(() -> {
             if (!node.stop(settings.stopTimeout())) {
                 Runtime.getRuntime().halt(StdioHost.EXIT_FAILED);
@@ -93,7 +94,7 @@ public final class NetHost implements NetworkHost {
             Class<M> payloads, ServiceFactory<M, S> factory, List<String> serviceArguments, Path file) {
         var requests = TrainingRequests.read(file, PayloadTypes.of(payloads).requireWire());
         Function<List<String>, TrainingRun.Server> starter = flags -> {
-            var parser = new SettingsParser(NodeConfig.read(flags, Map.of()));
+            var parser = new SettingsParser(new Configuration(Configuration.Kind.NODE, flags, Map.of(), Set.of()));
             var node = start(parser.settings().withArguments(serviceArguments), parser.options(), payloads, factory);
             return new TrainingRun.Server(node.address(), node.httpAddress().orElseThrow(), node::close);
         };

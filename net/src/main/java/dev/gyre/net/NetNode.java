@@ -8,7 +8,6 @@ import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.host.NodeConfig;
 import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.host.NodeRuntime;
-import dev.gyre.net.host.SettingsParser;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
@@ -94,11 +93,11 @@ public final class NetNode<M, S> implements AutoCloseable {
      */
     public static <M, S> NetNode<M, S> start(
             NetSettings settings, NetOptions options, Class<M> payloads, ServiceFactory<M, S> factory) {
-        var config = NodeConfig.ofEmbedded(settings.arguments(), System.getenv());
+        var config = CommandLine.configuration(settings.arguments());
         Consumer<String> warnings = warning -> log.warn("{}: {}", settings.nodeId(), warning);
         config.check().forEach(warnings);
         var parser = SettingsParser.ofEmbedded(config, warnings);
-        return launch(parser.applyTo(settings), parser.applyTo(options), payloads, config.checking(factory));
+        return launch(parser.applyTo(settings), parser.applyTo(options), payloads, parser.configuring(factory));
     }
 
     /** Starts a node whose flags have already been applied to its settings and options. */

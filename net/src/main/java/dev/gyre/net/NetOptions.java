@@ -1,16 +1,19 @@
 package dev.gyre.net;
 
 import dev.gyre.core.Authorizer;
+import dev.gyre.core.config.Setting;
 import dev.gyre.core.health.Health;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * The optional settings of a node: client authentication, connection limits and further addresses. They complement
+ * The optional settings of a node: authentication, limits, further addresses and the timing of Raft. They complement
  * {@link NetSettings}. Start with {@link #DEFAULT}; instances are immutable, and each {@code with} method returns a
  * modified copy.
  *
@@ -44,6 +47,7 @@ public final class NetOptions {
         Duration idleTimeout = Duration.ZERO;
         Duration stallTimeout = Health.DEFAULT_STALL_TIMEOUT;
         Authorizer authorizer = Authorizer.BY_ROLE;
+        final Map<Setting, Object> raft = new EnumMap<>(Setting.class);
     }
 
     private NetOptions(Values values) {
@@ -61,6 +65,7 @@ public final class NetOptions {
         copy.idleTimeout = values.idleTimeout;
         copy.stallTimeout = values.stallTimeout;
         copy.authorizer = values.authorizer;
+        copy.raft.putAll(values.raft);
         change.accept(copy);
         return new NetOptions(copy);
     }
@@ -224,6 +229,76 @@ public final class NetOptions {
                     "the stall timeout must be from a second to a day, but was " + timeout.toMillis() + " ms");
         }
         return with(next -> next.stallTimeout = timeout);
+    }
+
+    /**
+     * Returns a copy that states whether the node may found a Raft group if it has no data. By default it may. The flag
+     * {@code --cluster-state} overrides this.
+     *
+     * @since 0.4.0
+     */
+    public NetOptions withClusterState(ClusterState state) {
+        Objects.requireNonNull(state, "state");
+        return with(next -> next.raft.put(Setting.CLUSTER_STATE, state));
+    }
+
+    /**
+     * Returns a copy with the election timeout of all Raft groups of the node. A follower campaigns when its leader has
+     * been silent for one to two times this long. Unless they are set too, heartbeats are sent four times as often, and
+     * requests may take at least eight times as long. Use the same value at all nodes.
+     *
+     * @param duration at least a millisecond; {@code --raft-election-timeout} overrides it
+     * @throws IllegalArgumentException if the duration is shorter
+     * @since 0.4.0
+     */
+    public NetOptions withRaftElectionTimeout(Duration duration) {
+        return withRaft(Setting.RAFT_ELECTION_TIMEOUT, duration);
+    }
+
+    /**
+     * Returns a copy with the time between the heartbeats of all Raft groups of the node. It must be at most a third of
+     * the election timeout, or the node does not start.
+     *
+     * @param duration at least a millisecond; {@code --raft-heartbeat} overrides it
+     * @throws IllegalArgumentException if the duration is shorter
+     * @since 0.4.0
+     */
+    public NetOptions withRaftHeartbeat(Duration duration) {
+        return withRaft(Setting.RAFT_HEARTBEAT, duration);
+    }
+
+    /**
+     * Returns a copy with the time that a write or a read may take in all Raft groups of the node.
+     *
+     * @param duration at least a millisecond; {@code --raft-request-timeout} overrides it
+     * @throws IllegalArgumentException if the duration is shorter
+     * @since 0.4.0
+     */
+    public NetOptions withRaftRequestTimeout(Duration duration) {
+        return withRaft(Setting.RAFT_REQUEST_TIMEOUT, duration);
+    }
+
+    /**
+     * Returns a copy with the time that a new member may take to catch up in all Raft groups of the node.
+     *
+     * @param duration at least a millisecond; {@code --raft-catch-up-timeout} overrides it
+     * @throws IllegalArgumentException if the duration is shorter
+     * @since 0.4.0
+     */
+    public NetOptions withRaftCatchUpTimeout(Duration duration) {
+        return withRaft(Setting.RAFT_CATCH_UP_TIMEOUT, duration);
+    }
+
+    private NetOptions withRaft(Setting setting, Duration duration) {
+        if (duration.toMillis() < 1) {
+            throw new IllegalArgumentException(setting.key() + " must be at least a millisecond, but was " + duration);
+        }
+        return with(next -> next.raft.put(setting, duration));
+    }
+
+    /** Returns the settings that the node passes on to its Raft groups. */
+    Map<Setting, Object> raftSettings() {
+        return new EnumMap<>(values.raft);
     }
 
     /** Returns the authorizer of client requests. */

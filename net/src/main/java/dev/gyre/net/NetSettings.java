@@ -1,6 +1,9 @@
 package dev.gyre.net;
 
 import dev.gyre.core.Storage;
+import dev.gyre.core.config.Configuration;
+import dev.gyre.core.config.Help;
+import dev.gyre.core.config.Setting;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -12,8 +15,8 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 
 /**
- * The identity of a node, its addresses and the location of its files. Start with {@link #of}, and change what should
- * differ from the defaults. Instances are immutable; each method returns a modified copy.
+ * The identity of a node, its addresses and the location of its files. Take them {@linkplain #fromCommandLine from the
+ * command line}, or start with {@link #of}. Instances are immutable; each method returns a modified copy.
  *
  * <pre>{@code
  * var settings = NetSettings.of("n1")
@@ -71,7 +74,7 @@ public record NetSettings(
             throw new IllegalArgumentException("the stop timeout must be positive, but was " + stopTimeout);
         }
         peers = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(new TreeMap<>(peers)));
-        arguments = List.copyOf(arguments);
+        arguments = arguments instanceof CommandLine ? arguments : List.copyOf(arguments);
     }
 
     private static void checkId(String id) {
@@ -101,6 +104,32 @@ public record NetSettings(
                 Optional.empty(),
                 false,
                 STOP_TIMEOUT);
+    }
+
+    /**
+     * Returns the settings of a process that runs one node. They come from its flags, its {@code GYRE_*} variables and the
+     * file of {@code --config}, as with {@link dev.gyre.core.host.Node#run Node.run}, and include those for authentication,
+     * Raft and replicas. Without {@code --listen}, the node listens at its own address in {@code --peers}.
+     *
+     * <p>Call this from {@code main}. For {@code --help}, it lists the flags and exits. If a setting is wrong, it prints the
+     * reason to standard error and exits with code 2.
+     *
+     * @param arguments the command line. The service finds the words that are not Gyre's in its own arguments
+     * @since 0.4.0
+     */
+    public static NetSettings fromCommandLine(String... arguments) {
+        try {
+            var config = Configuration.of(Configuration.Kind.SERVER, List.of(arguments));
+            if (config.isHelp()) {
+                Help.printAndExit(Help.of(setting -> setting.reader() != Setting.Reader.LOCAL_JOB));
+            }
+            config.check(); // the node logs the warnings when it starts
+            var parser = new SettingsParser(config);
+            parser.options();
+            return parser.settings().withArguments(new CommandLine(config));
+        } catch (IllegalArgumentException e) {
+            throw Help.exit(e);
+        }
     }
 
     /**
@@ -175,8 +204,18 @@ public record NetSettings(
      * program has left at its default in these settings and in {@link NetOptions}. They never change the node's id, its
      * cluster, its peers or its addresses. A flag that cannot take effect is logged as a warning, or refused if it concerns
      * security. To keep a flag of the application's own from Gyre, add {@code --service-flags=NAME}.
+     *
+     * @throws IllegalStateException if these settings come {@linkplain #fromCommandLine from a command line}, whose
+     *     authentication and other settings would be lost
      */
     public NetSettings withArguments(List<String> words) {
+        if (arguments instanceof CommandLine) {
+            throw new IllegalStateException("withArguments would discard settings of the command line: pass all arguments to NetSettings.fromCommandLine");
+        }
+        return replacingArguments(words);
+    }
+
+    NetSettings replacingArguments(List<String> words) {
         return new NetSettings(nodeId, cluster, listen, peers, folder, words, http, tls, isInsecure, stopTimeout);
     }
 

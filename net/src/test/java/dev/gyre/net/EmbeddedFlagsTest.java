@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.config.Configuration;
+import dev.gyre.core.config.Setting;
 import dev.gyre.core.host.NodeConfig;
-import dev.gyre.net.host.SettingsParser;
 import dev.gyre.testsupport.CapturedLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,7 +39,7 @@ class EmbeddedFlagsTest {
     }
 
     private static SettingsParser parser(List<String> arguments) {
-        return SettingsParser.ofEmbedded(NodeConfig.ofEmbedded(arguments, Map.of()), warning -> {
+        return SettingsParser.ofEmbedded(new Configuration(Configuration.Kind.EMBEDDED, arguments, Map.of(), Set.of()), warning -> {
             throw new AssertionError(warning);
         });
     }
@@ -177,9 +179,9 @@ class EmbeddedFlagsTest {
 
     @Test
     void variableIsReportedAndNotRead() {
-        var config = NodeConfig.ofEmbedded(List.of(), Map.of("GYRE_DATA_DIR", "data"));
+        var config = new Configuration(Configuration.Kind.EMBEDDED, List.of(), Map.of("GYRE_DATA_DIR", "data"), Set.of());
 
-        assertThat(config.isSet("--data-dir")).isFalse();
+        assertThat(config.get(Setting.DATA_DIR)).isEmpty();
         assertThat(config.check()).singleElement().asString().contains("GYRE_DATA_DIR");
     }
 }

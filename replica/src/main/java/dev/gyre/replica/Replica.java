@@ -146,7 +146,7 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      *
      * @param settings the id and the peers of this node, and its {@linkplain NetSettings#dataIn data folder}, without
      *     which it forgets everything when it stops. By default, the node listens at its own address among the peers.
-     *     To join an existing group, pass the {@linkplain NetSettings#withArguments argument} {@code --join}, and call
+     *     To join an existing group, set the {@linkplain NetOptions#withClusterState cluster state} to existing, and call
      *     {@link #addMember} at a member.
      * @throws IllegalArgumentException if the settings or the options are unusable
      * @throws IllegalStateException if the port cannot be bound, or the machine or its log cannot be opened

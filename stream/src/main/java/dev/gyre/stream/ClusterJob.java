@@ -2,9 +2,12 @@ package dev.gyre.stream;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
+import dev.gyre.core.config.Setting;
+import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.NetworkHost;
 import dev.gyre.core.host.Node;
+import dev.gyre.core.host.NodeConfig;
 import dev.gyre.core.link.LinkSettings;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.core.Timing;
@@ -34,6 +37,7 @@ import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.TransportMode;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,19 +65,20 @@ import java.util.stream.Stream;
  *
  * <h2>Failures</h2>
  *
- * <p>The job survives the loss of any minority of the {@linkplain Settings#controllers voters}. When a worker's node
+ * <p>The job survives the loss of any minority of the {@linkplain JobSettings#withVoters voters}. When a worker's node
  * fails, the job restarts from its last committed snapshot, on a spare node if there is one and otherwise with fewer
  * workers. It grows back to the desired number by a live rescale when nodes return. A node that has lost its disk is
  * started with an empty folder under its old id, and rejoins automatically.
  *
- * <p>When a function, source or sink throws, the job restarts as described for {@link LocalJob.Settings#restarts(int)}.
+ * <p>When a function, source or sink throws, the job restarts as described for {@link JobSettings#withRestarts}.
  * If the failure persists, the job is suspended and its status gives the reason. Restart the nodes with a corrected
  * program, and then {@linkplain #resume resume} the job.
  *
  * <h2>Adding and removing nodes</h2>
  *
- * <p>Start a new node with {@code --join} and some of the running nodes as its peers, and {@linkplain #add add} it under
- * any name. A node that shuts down gracefully is {@linkplain #drain drained} first, which costs no recovery. For a node
+ * <p>Start a new node with {@code --cluster-state existing} and some of the running nodes as its peers, and
+ * {@linkplain #add add} it under any name.
+ * A node that shuts down gracefully is {@linkplain #drain drained} first, which costs no recovery. For a node
  * that will not return, see {@link #remove}.
  *
  * <h2>Changing the program</h2>
@@ -86,15 +91,8 @@ import java.util.stream.Stream;
  *
  * <h2 id="flags">Flags</h2>
  *
- * <p>A job reads these flags from the arguments of its node. {@link #run} also reads the variables.
- *
- * <ul>
- *   <li>{@code --join} or {@code GYRE_JOIN=true}: the node waits to be added, and never founds a cluster.
- *   <li>{@code --founders n0,n1,n2} or {@code GYRE_FOUNDERS}: only these nodes found the cluster, and all others join.
- *   <li>{@code --job-workers N} or {@code GYRE_WORKERS}: replaces {@link Settings#workers()}.
- *   <li>{@code --job-version TEXT} or {@code GYRE_JOB_VERSION}: a label that is part of the program.
- *   <li>{@code --drain-timeout SECONDS} or {@code GYRE_DRAIN_TIMEOUT}: how long a shutdown waits for the drain; default 4.
- * </ul>
+ * <p>The flags, variables and configuration file of the node override the {@link JobSettings}. They are listed by
+ * {@code --help}, and in {@code docs/reference/configuration.md}.
  *
  * <h2>Requests</h2>
  *
@@ -116,12 +114,7 @@ public final class ClusterJob {
     }
 
     /**
-     * The settings of a {@link ClusterJob}, which must be the same at all nodes. Start with {@link #workers(int)}, and
-     * use a constructor to change a component that has no method of its own.
-     *
-     * <pre>{@code
-     * var settings = ClusterJob.Settings.workers(3).snapshotsIn(shared).restarts(5);
-     * }</pre>
+     * The older settings of a {@link ClusterJob}, which must be the same at all nodes. Use {@link JobSettings} in new programs.
      *
      * @param workers the desired number of workers, at least 1. The first start waits until that many nodes are up. A
      *     rescale overrides it, until all nodes are restarted with another value
@@ -204,14 +197,8 @@ public final class ClusterJob {
          * @param workers the initial parallelism of all operators, at least 1
          */
         public static Settings workers(int workers) {
-            return new Settings(
-                    workers,
-                    5,
-                    Duration.ofSeconds(1),
-                    Duration.ofSeconds(1),
-                    Timing.defaults(),
-                    LinkSettings.defaults(),
-                    ReplicatedSnapshots.Settings.defaults());
+            var usual = JobSettings.DEFAULTS.fields;
+            return new Settings(workers, usual.voters, JobSettings.SNAPSHOT_INTERVAL, usual.heartbeatTimeout, usual.timing, usual.links, usual.replicatedSnapshots);
         }
 
         /**
@@ -230,7 +217,7 @@ public final class ClusterJob {
 
         /**
          * Returns a copy with another limit on restarts, which are counted as in
-         * {@link LocalJob.Settings#restarts(int)}. The backoff grows from a quarter of a second to 8 seconds.
+         * {@link JobSettings#withRestarts}. The backoff grows from a quarter of a second to 8 seconds.
          *
          * @param limit the limit; with 0, the first failure suspends the job
          */
@@ -245,7 +232,7 @@ public final class ClusterJob {
          * @throws IllegalArgumentException if {@code interval} is not positive
          */
         public Settings snapshotEvery(Duration interval) {
-            return with(positive("snapshot interval", interval), heartbeatTimeout, snapshotFolder, restarts);
+            return with(JobSettings.requirePositive(interval, "the snapshot interval"), heartbeatTimeout, snapshotFolder, restarts);
         }
 
         /**
@@ -255,39 +242,26 @@ public final class ClusterJob {
          * @throws IllegalArgumentException if {@code timeout} is not positive
          */
         public Settings heartbeatTimeout(Duration timeout) {
-            return with(snapshotInterval, positive("heartbeat timeout", timeout), snapshotFolder, restarts);
-        }
-
-        private static Duration positive(String what, Duration duration) {
-            if (!duration.isPositive()) {
-                throw new IllegalArgumentException("the " + what + " must be positive, but was " + duration);
-            }
-            return duration;
+            return with(snapshotInterval, JobSettings.requirePositive(timeout, "the heartbeat timeout"), snapshotFolder, restarts);
         }
 
         private Settings with(Duration interval, Duration timeout, Optional<Path> folder, int limit) {
             return new Settings(workers, controllers, interval, timeout, timing, links, snapshots, folder, limit);
         }
 
-        private SnapshotStores stores(Job job, String groupSuffix) {
-            var replicated = ReplicatedSnapshots.stores(snapshots, "snapshots" + groupSuffix);
-            return job.snapshotLocation()
-                    .or(() -> snapshotFolder.map(SnapshotLocation::of))
-                    .filter(location -> !isTraining())
-                    .map(location -> replicated.movedTo(location, job.name()))
-                    .orElse(replicated);
-        }
-
-        private ControlSettings control(JobFlags flags) {
-            return new ControlSettings(
-                    flags.workers().orElse(workers),
-                    heartbeatTimeout,
-                    heartbeatTimeout.dividedBy(4),
-                    Optional.of(snapshotInterval),
-                    Duration.ofSeconds(30),
-                    Duration.ofSeconds(30),
-                    Duration.ofMillis(250),
-                    1); // recovery uses only the last snapshot, and older ones would take memory at every node
+        /** Returns the equivalent of these settings, whose folder yields to the job's own location. */
+        JobSettings forJob(Job job) {
+            return JobSettings.DEFAULTS.with(next -> {
+                next.workers = workers;
+                next.voters = controllers;
+                next.snapshotInterval = Optional.of(snapshotInterval);
+                next.heartbeatTimeout = heartbeatTimeout;
+                next.timing = timing;
+                next.links = links;
+                next.replicatedSnapshots = snapshots;
+                next.snapshots = snapshotFolder.filter(any -> job.snapshotLocation().isEmpty()).map(SnapshotLocation::of);
+                next.restarts = restarts;
+            });
         }
     }
 
@@ -299,6 +273,15 @@ public final class ClusterJob {
      * @return the object through which the enclosing service can control the job
      * @throws JobException if the initial value of a fold cannot be serialized; the message names the operator and the
      *     type
+     * @since 0.4.0
+     */
+    public static ClusterJob embed(NodeContext<?, ?> node, RaftGroups<?> groups, Job job, JobSettings settings) {
+        return embed(node, groups, ClusterLaunch.embedded(job, settings, node.arguments()), () -> 0);
+    }
+
+    /**
+     * Adds a job to a node like {@link #embed(NodeContext, RaftGroups, Job, JobSettings)}, with the older settings. Variables
+     * do not override these.
      */
     public static ClusterJob embed(NodeContext<?, ?> node, RaftGroups<?> groups, Job job, Settings settings) {
         return embed(node, groups, job, settings, () -> 0);
@@ -314,13 +297,18 @@ public final class ClusterJob {
      */
     public static ClusterJob embed(
             NodeContext<?, ?> node, RaftGroups<?> groups, Job job, Settings settings, LongSupplier records) {
+        return embed(node, groups, ClusterLaunch.embedded(job, settings, node.arguments()), records);
+    }
+
+    private static ClusterJob embed(NodeContext<?, ?> node, RaftGroups<?> groups, ClusterLaunch launch, LongSupplier records) {
+        var job = launch.job();
         if (groups.names().contains(JobNode.GROUP)) {
             throw new IllegalArgumentException(
                     "cannot add the job \"" + job.name()
                             + "\": ClusterJob.embed gives a node one job, and this node has one. For several, call ClusterJobs.embed once, and add each job to the result");
         }
         var membership = membership(node, groups);
-        var jobNode = new Launch(job, settings, JobFlags.in(node.arguments(), Map.of()), "")
+        var jobNode = launch
                 .embedNode(node, groups, membership);
         var graph = graph(job);
         node.embed(
@@ -340,143 +328,69 @@ public final class ClusterJob {
                 (NodeContext<MembershipAdminMessage, Runnable> own) -> new MembershipAdminService(own, groups));
     }
 
-    /**
-     * A job, and how this node runs it.
-     *
-     * @param groupSuffix distinguishes the job's Raft groups from those of the node's other jobs
-     */
-    record Launch(Job job, Settings settings, JobFlags flags, String groupSuffix) {
-        JobNode embedNode(NodeContext<?, ?> node, RaftGroups<?> groups, MembershipAdminService membership) {
-            return node.embed(
-                    JobMessage.class,
-                    (NodeContext<JobMessage, JobNode.Signal> own) -> createNode(own, groups, membership));
-        }
-
-        JobNode createNode(
-                NodeContext<JobMessage, JobNode.Signal> node, RaftGroups<?> groups, MembershipAdminService membership) {
-            job.checkInitialValues();
-            job.warnOfSnapshotsInMemory(settings.snapshotFolder());
-            var nodeSettings = new JobNodeSettings(
-                    job.plan(),
-                    job.types(),
-                    settings.control(flags),
-                    settings.timing(),
-                    true,
-                    settings.controllers(),
-                    settings.stores(job, groupSuffix),
-                    () -> {},
-                    new JobNodeSettings.Watcher() {},
-                    TransportMode.OverLinks.asBytes(settings.links(), job.plan(), job.types()),
-                    JobNodeSettings.PORTION_BYTES,
-                    Deployment.CLUSTER,
-                    settings.restarts());
-            var otherGroups = groups.names();
-            var jobNode = new JobNode(node, nodeSettings, groups, JobNode.GROUP + groupSuffix, flags)
-                    .autoscaled(job.autoscaler())
-                    .startingFrom(job.readableSavepoint())
-                    .withoutSavepoint(job.missingSavepoint());
-            var ownGroups = groups.names().stream()
-                    .filter(group -> !otherGroups.contains(group))
-                    .toList();
-            membership.manage(jobNode, ownGroups, settings.controllers());
-            return jobNode;
-        }
-    }
-
-    /**
-     * Checks the {@linkplain ClusterJob##flags flags of a cluster's node}, and makes them known to {@code flags}. Call this
-     * in a program that reads its own arguments with {@link Flags#orExit}, which refuses unknown flags.
-     *
-     * @throws IllegalArgumentException if a value is malformed
-     */
+    /** Makes the flags of jobs known to {@code flags}, as {@link JobSettings#declareFlags} does. */
     public static void declareFlags(Flags flags) {
-        JobFlags.read(flags);
+        JobSettings.declareFlags(flags);
     }
 
     /**
      * Runs this process as a node that has nothing but a job. Call it from {@code main}. Like {@link Node#run}, it
-     * takes the node's addresses and data folder from the command line, and ends the process when the node stops. The
-     * node keeps running after the job has completed. If the environment variable {@code GYRE_SNAPSHOTS} is set, it
-     * names the {@linkplain SnapshotLocation location} of snapshots, in place of any that the program has chosen.
-     * Likewise, {@code GYRE_SAVEPOINT} names a savepoint to {@linkplain Job#startingFrom(SnapshotLocation) start from}, and
-     * {@code GYRE_SNAPSHOT_INTERVAL} the pause between snapshots in seconds.
+     * takes the node's addresses from the command line, and ends the process when the node stops. The node keeps running
+     * after the job has completed.
      *
      * <pre>{@code
      * public static void main(String[] arguments) {
-     *     ClusterJob.run(node -> job, ClusterJob.Settings.workers(3), () -> 0, arguments);
+     *     ClusterJob.run(job, JobSettings.workers(3), arguments);
      * }
      * }</pre>
      *
+     * @param settings the program's settings, which flags, variables and the configuration file override
+     * @param arguments the command-line arguments of the process
+     * @since 0.4.0
+     */
+    public static void run(Job job, JobSettings settings, String... arguments) {
+        run(node -> job, settings, () -> 0, arguments);
+    }
+
+    /**
+     * Runs this process as {@link #run(Job, JobSettings, String...)} does, with a job that needs its node.
+     *
      * @param job builds the job, and is called once on the node's thread
      * @param records supplies the {@code records} field of this node's {@code job_status} replies
-     * @param arguments the command-line arguments of the process
+     * @since 0.4.0
      */
+    public static void run(Function<NodeContext<?, ?>, Job> job, JobSettings settings, LongSupplier records, String... arguments) {
+        var words = new ArrayList<>(List.of(arguments));
+        var folder = settings.fields.dataDir.filter(any -> !NodeConfig.orExit(arguments).isSet(Node.DATA_DIR));
+        folder.ifPresent(path -> words.add(Node.DATA_DIR + "=" + path));
+        Node.run(
+                JobControl.class,
+                (NodeContext<JobControl, Void> node) -> {
+                    folder.ifPresent(any -> SettingValues.of(node.arguments()).attributeToProgram(Setting.DATA_DIR));
+                    return console(node, job, built -> settings, records);
+                },
+                words.toArray(String[]::new));
+    }
+
+    /** Runs this process as {@link #run(Function, JobSettings, LongSupplier, String...)} does, with the older settings. */
     public static void run(
             Function<NodeContext<?, ?>, Job> job, Settings settings, LongSupplier records, String... arguments) {
         Node.run(
                 JobControl.class,
-                (NodeContext<JobControl, Void> node) -> console(node, job, settings, records),
+                (NodeContext<JobControl, Void> node) -> console(node, job, settings::forJob, records),
                 arguments);
-    }
-
-    /** Returns whether this process is a training run, which must neither join a real job nor take over its snapshots. */
-    private static boolean isTraining() {
-        return System.getProperty(NetworkHost.TRAINING_PROPERTY) != null;
-    }
-
-    /** Returns what {@code parser} makes of an environment variable, unless that is absent or blank. */
-    private static <T> Optional<T> variable(String name, Function<String, T> parser) {
-        try {
-            return Optional.ofNullable(System.getenv(name))
-                    .filter(text -> !text.isBlank())
-                    .map(String::strip)
-                    .map(parser);
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new IllegalArgumentException(name + ": " + e.getMessage(), e);
-        }
-    }
-
-    /** Returns the job with the location of snapshots and the savepoint that the environment names, if it does. */
-    private static Job withLocationsOfLaunch(Job job) {
-        var located = variable(
-                        "GYRE_SNAPSHOTS", url -> job.snapshotsIn(SnapshotLocation.resolve(url, job.snapshotLocation())))
-                .orElse(job);
-        return variable("GYRE_SAVEPOINT", url -> {
-                    var savepoint = SnapshotLocation.resolve(url, located.snapshotLocation());
-                    boolean lacksServer = savepoint.folder().isEmpty() && !url.contains("?");
-                    return located.startingFrom(located.snapshotLocation()
-                            .filter(own -> lacksServer)
-                            .map(savepoint::onServerOf)
-                            .orElse(savepoint));
-                })
-                .orElse(located);
-    }
-
-    private static Settings withIntervalOfLaunch(Settings settings) {
-        return variable("GYRE_SNAPSHOT_INTERVAL", seconds -> {
-                    if (!seconds.matches("[1-9]\\d{0,5}")) {
-                        throw new IllegalArgumentException(
-                                "must be a whole number of seconds from 1 to 999999, but was \"" + seconds + "\"");
-                    }
-                    return settings.snapshotEvery(Duration.ofSeconds(Long.parseLong(seconds)));
-                })
-                .orElse(settings);
     }
 
     private static JobConsole console(
             NodeContext<JobControl, Void> node,
             Function<NodeContext<?, ?>, Job> job,
-            Settings settings,
+            Function<Job, JobSettings> settings,
             LongSupplier records) {
         var groups = RaftGroups.embed(node);
-        var built = withLocationsOfLaunch(job.apply(node)).withStateOfLaunch();
-        var launch = new Launch(
-                built,
-                withIntervalOfLaunch(settings),
-                JobFlags.in(node.arguments(), isTraining() ? Map.of() : System.getenv()),
-                "");
+        var built = job.apply(node);
+        var launch = new ClusterLaunch(built, settings.apply(built), new JobOverrides(SettingValues.of(node.arguments())));
         var jobNode = launch.embedNode(node, groups, membership(node, groups));
-        var graph = graph(built);
+        var graph = graph(launch.job());
         serve(node, jobNode, graph);
         return new JobConsole(node, jobNode, graph, records);
     }

@@ -1,6 +1,8 @@
 package dev.gyre.stream;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.config.InvalidSetting;
+import dev.gyre.core.config.Setting;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.lookup.QueryService;
 import dev.gyre.stream.node.JobConsole;
@@ -11,6 +13,7 @@ import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobRouter;
 import dev.gyre.stream.node.MembershipAdminService;
 import dev.gyre.stream.routes.RouteService;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -34,14 +37,14 @@ import java.util.regex.Pattern;
  * {"type":"job_query","job":"orders","operator":"total","key":"alice"}
  * </pre>
  *
- * <p>All methods must be called while the node's service is being created.
+ * <p>The flags of jobs apply to all jobs of the node. All methods must be called while the node's service is being created.
  */
 public final class ClusterJobs {
     /** A name must fit into that of a Raft group, after the longer of the two prefixes. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,54}");
 
     private final RaftGroups<?> groups;
-    private final JobFlags flags;
+    private final List<String> arguments;
     private final JobRouter<JobMessage> nodes;
     private final JobRouter<JobControl> clients;
     private final MembershipAdminService membership;
@@ -50,7 +53,7 @@ public final class ClusterJobs {
 
     private ClusterJobs(NodeContext<?, ?> node, RaftGroups<?> groups) {
         this.groups = groups;
-        this.flags = JobFlags.in(node.arguments(), Map.of());
+        this.arguments = node.arguments();
         this.nodes = JobRouter.ofNodes(node);
         this.clients = JobRouter.ofClients(node);
         this.membership = ClusterJob.membership(node, groups);
@@ -74,13 +77,27 @@ public final class ClusterJobs {
      * @throws IllegalArgumentException if the node already has a job of that name, or unless the name consists of 1 to 54
      *     ASCII letters, digits, {@code _} and {@code -}
      * @throws JobException if the initial value of a fold cannot be serialized
+     * @since 0.4.0
      */
+    public ClusterJob add(Job job, JobSettings settings) {
+        return addNamed(ClusterLaunch.embedded(job, settings, arguments));
+    }
+
+    /** Adds a job like {@link #add(Job, JobSettings)}, with the older settings. Variables do not override these. */
     public ClusterJob add(Job job, ClusterJob.Settings settings) {
+        return addNamed(ClusterLaunch.embedded(job, settings, arguments));
+    }
+
+    private ClusterJob addNamed(ClusterLaunch launch) {
+        var job = launch.job();
+        if (launch.overridesSavepoint()) {
+            throw new InvalidSetting(Setting.JOB_SAVEPOINT.flag() + " would apply to every job of this node: give one job its savepoint with JobSettings.withSavepoint");
+        }
         if (!NAME.matcher(job.name()).matches()) {
             throw new IllegalArgumentException("the job \"" + job.name()
                     + "\" cannot share a node under that name: use 1 to 54 ASCII letters, digits, '_' and '-'");
         }
-        return add(job.name(), "-" + job.name(), job, settings);
+        return add(job.name(), "-" + job.name(), launch);
     }
 
     /**
@@ -89,21 +106,27 @@ public final class ClusterJobs {
      *
      * @throws IllegalArgumentException if the node already has a default job
      * @throws JobException if the initial value of a fold cannot be serialized
+     * @since 0.4.0
      */
-    public ClusterJob addDefault(Job job, ClusterJob.Settings settings) {
-        return add(JobRouter.DEFAULT, "", job, settings);
+    public ClusterJob addDefault(Job job, JobSettings settings) {
+        return add(JobRouter.DEFAULT, "", ClusterLaunch.embedded(job, settings, arguments));
     }
 
-    private ClusterJob add(String name, String groupSuffix, Job job, ClusterJob.Settings settings) {
+    /** Adds a job like {@link #addDefault(Job, JobSettings)}, with the older settings. Variables do not override these. */
+    public ClusterJob addDefault(Job job, ClusterJob.Settings settings) {
+        return add(JobRouter.DEFAULT, "", ClusterLaunch.embedded(job, settings, arguments));
+    }
+
+    private ClusterJob add(String name, String groupSuffix, ClusterLaunch launch) {
+        var job = launch.job();
         if (groups.names().contains(JobNode.GROUP + groupSuffix)) {
             throw new IllegalArgumentException(
                     name.equals(JobRouter.DEFAULT)
                             ? "the node already has a default job: add \"" + job.name() + "\" with ClusterJobs.add"
                             : "the node already has a job \"" + name + "\": give each job a name of its own");
         }
-        var launch = new ClusterJob.Launch(job, settings, flags, groupSuffix);
         JobNode jobNode = nodes.add(
-                name, (NodeContext<JobMessage, JobNode.Signal> own) -> launch.createNode(own, groups, membership));
+                name, (NodeContext<JobMessage, JobNode.Signal> own) -> launch.createNode(own, groups, membership, groupSuffix));
         var graph = ClusterJob.graph(job);
         clients.add(name, (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph, () -> 0));
         if (name.equals(JobRouter.DEFAULT)) {

@@ -63,27 +63,32 @@ public final class Job {
     /** The initial values of the job's folds, by operator name. */
     private final SortedMap<String, Object> initialValues;
 
-    private final Optional<Savepoint> savepoint;
-    /** Why the savepoint given to {@link #startingFrom} is not available, if it is not. */
-    private final Optional<String> whyMissing;
-
+    private final Optional<Start> start;
+    private final StateStorage stateStorage;
     private final Optional<SnapshotLocation> snapshotLocation;
 
     private final Optional<AutoscalerSettings> autoscaler;
+
+    /**
+     * The savepoint given to {@link #startingFrom}.
+     *
+     * @param whyMissing why the savepoint is not available, if it is not
+     */
+    private record Start(SnapshotLocation location, Optional<Savepoint> savepoint, Optional<String> whyMissing) {}
 
     private Job(
             String name,
             Plan plan,
             Types types,
             SortedMap<String, Object> initialValues,
-            Optional<Savepoint> savepoint,
-            Optional<String> whyMissing,
+            Optional<Start> start,
+            StateStorage stateStorage,
             Optional<SnapshotLocation> snapshotLocation,
             Optional<AutoscalerSettings> autoscaler) {
         this.autoscaler = autoscaler;
         this.snapshotLocation = snapshotLocation;
-        this.savepoint = savepoint;
-        this.whyMissing = whyMissing;
+        this.start = start;
+        this.stateStorage = stateStorage;
         this.name = name;
         this.plan = plan;
         this.types = types;
@@ -136,14 +141,15 @@ public final class Job {
                 types,
                 graph.initialValues(),
                 Optional.empty(),
-                Optional.empty(),
+                StateStorage.heap(),
                 Optional.empty(),
                 Optional.empty());
     }
 
     /**
      * Returns a copy of this job that keeps its snapshots in a bucket or a shared folder, whether it runs as a
-     * {@link LocalJob} or as a {@link ClusterJob}. This takes precedence over the folder in their settings.
+     * {@link LocalJob} or as a {@link ClusterJob}. Prefer {@link JobSettings#withSnapshots(SnapshotLocation)}, which
+     * overrides this. It takes precedence over the folders of {@link LocalJob.Settings} and {@link ClusterJob.Settings}.
      *
      * <pre>{@code
      * Job durable = job.snapshotsIn(SnapshotLocation.of("s3://my-bucket/production"));
@@ -152,7 +158,7 @@ public final class Job {
      * <p>A job that has snapshots elsewhere resumes from the last one there, and then deletes it. A job that starts with
      * no data of its own resumes from the last snapshot in the bucket, and fences the cluster that wrote it. So two
      * deployments of a job need different prefixes. See {@code docs/reference/connectors/s3.md}. A folder must exist, and a
-     * {@code LocalJob} resumes from it only with {@link LocalJob.Settings#durableIn durableIn}.
+     * job with {@code LocalJob.Settings} resumes from it only with {@link LocalJob.Settings#durableIn durableIn}.
      *
      * @throws IllegalStateException if the location is in a bucket, and {@code gyre-s3} is not on the class path
      */
@@ -160,7 +166,7 @@ public final class Job {
         if (location.folder().isEmpty()) {
             location.open(); // reports a missing provider now
         }
-        return new Job(name, plan, types, initialValues, savepoint, whyMissing, Optional.of(location), autoscaler);
+        return new Job(name, plan, types, initialValues, start, stateStorage, Optional.of(location), autoscaler);
     }
 
     /**
@@ -168,8 +174,8 @@ public final class Job {
      * as a {@link ClusterJob}. With RocksDB, the state may be larger than the heap; its snapshots must then go to a
      * folder or a bucket.
      *
-     * <p>The environment variable {@code GYRE_STATE} takes precedence in {@link LocalJob#start} and in
-     * {@link ClusterJob#run}. See {@code docs/reference/connectors/rocksdb.md}.
+     * <p>{@link JobSettings#withState} and the setting {@code --job-state} override this for a running job, but not for
+     * a {@linkplain #check(Path) dry run}. See {@code docs/reference/connectors/rocksdb.md}.
      *
      * @throws IllegalStateException if the storage is RocksDB, and {@code gyre-rocksdb} is not on the class path or
      *     does not support this platform
@@ -177,7 +183,7 @@ public final class Job {
      */
     public Job stateIn(StateStorage storage) {
         var stored = plan.withDisk(storage.open(types));
-        return new Job(name, stored, types, initialValues, savepoint, whyMissing, snapshotLocation, autoscaler);
+        return new Job(name, stored, types, initialValues, start, storage, snapshotLocation, autoscaler);
     }
 
     /** Logs a warning if the state is on disk, but the snapshots are not. */
@@ -186,20 +192,13 @@ public final class Job {
             LoggerFactory.getLogger(Job.class)
                     .warn(
                             "job \"{}\" keeps its state on disk, but its snapshots in memory, where the state then has to"
-                                    + " fit: name a folder or a bucket with snapshotsIn",
+                                    + " fit: name a folder or a bucket with JobSettings.withSnapshots or --job-snapshots",
                             name);
         }
     }
 
-    /** Returns this job with the storage of state that the environment names, or unchanged if it names none. */
-    Job withStateOfLaunch() {
-        var variable = "GYRE_STATE";
-        var text = System.getenv().getOrDefault(variable, "").strip();
-        try {
-            return text.isEmpty() ? this : stateIn(StateStorage.of(text));
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            throw new IllegalArgumentException(variable + ": " + e.getMessage(), e);
-        }
+    StateStorage stateStorage() {
+        return stateStorage;
     }
 
     /** Returns the location given to {@link #snapshotsIn}, if any. */
@@ -226,8 +225,8 @@ public final class Job {
     public Job startingFrom(Path folder) {
         requireNoLogSource();
         return Files.notExists(folder)
-                ? lacking(folder + " is not a savepoint: the folder does not exist")
-                : from(new SavepointFolder(folder).open(plan.groups()));
+                ? lacking(SnapshotLocation.of(folder), folder + " is not a savepoint: the folder does not exist")
+                : from(SnapshotLocation.of(folder), new SavepointFolder(folder).open(plan.groups()));
     }
 
     /**
@@ -244,20 +243,22 @@ public final class Job {
         }
         requireNoLogSource();
         try {
-            return from(new BucketReader(location).savepoint(plan.groups()));
+            return from(location, new BucketReader(location).savepoint(plan.groups()));
         } catch (RpcError e) {
-            return lacking(e.text());
+            return lacking(location, e.text());
         }
     }
 
-    private Job from(Savepoint first) {
-        return new Job(
-                name, plan, types, initialValues, Optional.of(first), Optional.empty(), snapshotLocation, autoscaler);
+    private Job from(SnapshotLocation location, Savepoint first) {
+        return with(new Start(location, Optional.of(first), Optional.empty()));
     }
 
-    private Job lacking(String why) {
-        return new Job(
-                name, plan, types, initialValues, Optional.empty(), Optional.of(why), snapshotLocation, autoscaler);
+    private Job lacking(SnapshotLocation location, String why) {
+        return with(new Start(location, Optional.empty(), Optional.of(why)));
+    }
+
+    private Job with(Start first) {
+        return new Job(name, plan, types, initialValues, Optional.of(first), stateStorage, snapshotLocation, autoscaler);
     }
 
     private void requireNoLogSource() {
@@ -278,7 +279,7 @@ public final class Job {
      * Job elastic = job.autoscaled(AutoscalerSettings.between(1, 4));
      * }</pre>
      *
-     * <p>The job uses only workers that exist: the threads of {@link LocalJob.Settings#upTo}, or the live nodes of its
+     * <p>The job uses only workers that exist: the threads of {@link JobSettings#withMaxWorkers}, or the live nodes of its
      * cluster. Its {@linkplain LocalJob#metrics metrics} include the recommended number, which may be higher. These
      * settings are not part of snapshots, and may be changed at any restart.
      *
@@ -286,7 +287,7 @@ public final class Job {
      */
     public Job autoscaled(AutoscalerSettings settings) {
         return new Job(
-                name, plan, types, initialValues, savepoint, whyMissing, snapshotLocation, Optional.of(settings));
+                name, plan, types, initialValues, start, stateStorage, snapshotLocation, Optional.of(settings));
     }
 
     /** Returns the settings given to {@link #autoscaled}, if any. */
@@ -303,17 +304,21 @@ public final class Job {
         missingSavepoint().ifPresent(why -> {
             throw new IllegalArgumentException(why);
         });
-        return savepoint;
+        return readableSavepoint();
     }
 
     /** Returns the savepoint given to {@link #startingFrom}, unless there is none or its folder did not exist. */
     Optional<Savepoint> readableSavepoint() {
-        return savepoint;
+        return start.flatMap(Start::savepoint);
+    }
+
+    Optional<SnapshotLocation> savepointLocation() {
+        return start.map(Start::location);
     }
 
     /** Returns why the job cannot start without a snapshot of its own, if the folder of its savepoint did not exist. */
     Optional<String> missingSavepoint() {
-        return whyMissing.map(
+        return start.flatMap(Start::whyMissing).map(
                 why -> why + ". Job \"" + name
                         + "\" needs it until it has a snapshot of its own: correct the path, or start the job without a savepoint");
     }

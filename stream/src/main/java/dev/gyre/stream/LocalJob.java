@@ -5,6 +5,10 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.config.Configuration;
+import dev.gyre.core.config.Help;
+import dev.gyre.core.config.Setting;
+import dev.gyre.core.config.UnreadSettings;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSender;
 import dev.gyre.core.host.LocalSettings;
@@ -23,6 +27,7 @@ import dev.gyre.stream.graph.Vertex;
 import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.stream.handle.JobStatus;
 import dev.gyre.stream.local.JobLifecycle;
+import dev.gyre.stream.local.LocalFolders;
 import dev.gyre.stream.local.Milestone;
 import dev.gyre.stream.local.RehearsalLoad;
 import dev.gyre.stream.local.SnapshotCheck;
@@ -65,10 +70,7 @@ import org.slf4j.LoggerFactory;
  * {@link ClusterJob}.
  *
  * <pre>{@code
- * var settings = LocalJob.Settings.workers(2)
- *         .upTo(4)
- *         .snapshotEvery(Duration.ofSeconds(1))
- *         .durableIn(folder);
+ * var settings = JobSettings.workers(2).withMaxWorkers(4).withDataDir(folder);
  * try (var running = LocalJob.start(job, settings)) {
  *     running.await();
  * }
@@ -79,10 +81,10 @@ import org.slf4j.LoggerFactory;
  * <p>A <em>snapshot</em> is what Flink calls a checkpoint: a consistent copy of all keyed state and source positions,
  * taken while records flow. Transactional sinks commit their output when a snapshot is committed. If a function, source
  * or sink throws, all workers restart from the last committed snapshot, or from the beginning if there is none. If the
- * failure {@linkplain Settings#restarts(int) persists}, the job stops and {@link #await()} throws a
- * {@link JobException}. A {@linkplain Settings#durableIn durable} job also resumes from its last snapshot when the
+ * failure {@linkplain JobSettings#withRestarts persists}, the job stops and {@link #await()} throws a
+ * {@link JobException}. A {@linkplain JobSettings#withDataDir durable} job also resumes from its last snapshot when the
  * process is started again. Keyed state is held on the Java heap, unless the job
- * {@linkplain Job#stateIn keeps it on disk}.
+ * {@linkplain JobSettings#withState keeps it on disk}.
  *
  * <h2>Requests</h2>
  *
@@ -136,20 +138,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
     private volatile @Nullable JobException permanentFailure;
 
     /**
-     * The parallelism, snapshot and restart settings of a {@link LocalJob}. Start with {@link #workers(int)}; each of
-     * the other methods returns a modified copy.
-     *
-     * <pre>{@code
-     * var settings = LocalJob.Settings.workers(2)
-     *         .upTo(4)
-     *         .snapshotEvery(Duration.ofSeconds(1))
-     *         .durableIn(folder);
-     * }</pre>
-     *
-     * <p>A durable job may be restarted with more or fewer workers, and its state is redistributed. If {@code workers}
-     * is the same as at the previous start, however, a rescale made since then stays in effect, as far as
-     * {@code maxWorkers} allows. So restarting an unchanged program does not undo a rescale.
-     * A job that was suspended or had completed always continues with {@code workers}.
+     * The older settings of a {@link LocalJob}. Use {@link JobSettings} in new programs.
      *
      * @param workers the initial parallelism of all operators, from 1 to the job's number of key groups
      * @param maxWorkers the most workers that the job can be rescaled to, at least {@code workers}. This many threads
@@ -235,13 +224,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
         }
 
         /**
-         * Returns a copy with another limit on restarts. The default is 3.
-         *
-         * <p>When a function, source or sink throws, the job restarts from its last snapshot, after a backoff that
-         * grows from 1 to 32 seconds. Each worker counts its failures since the last committed snapshot, and the job
-         * stops with a {@link JobException} when a count exceeds the limit. Failures that indicate an outage get ten
-         * times the limit: socket errors, timeouts, transient or recoverable SQL exceptions, and a full disk. A
-         * {@link dev.gyre.stream.api.PermanentFailure} stops the job without any restart.
+         * Returns a copy with another limit on restarts, as {@link JobSettings#withRestarts} does.
          *
          * @param limit the limit; with 0, the first failure stops the job
          * @throws IllegalArgumentException if {@code limit} is negative
@@ -260,12 +243,13 @@ public final class LocalJob implements JobHandle, AutoCloseable {
          * @param folder is created if necessary, and must not be used by another job
          */
         public Settings durableIn(Path folder) {
+            var folders = LocalFolders.in(folder);
             return new Settings(
                     workers,
                     maxWorkers,
-                    Optional.of(folder.resolve("snapshots")),
+                    folders.snapshots(),
                     snapshotInterval,
-                    Optional.of(folder.resolve("nodes")),
+                    folders.log(),
                     restarts);
         }
 
@@ -283,7 +267,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
         }
     }
 
-    private LocalJob(Job job, Settings settings, boolean isInBucket) {
+    private LocalJob(Job job, Settings settings, boolean isInBucket, JobOverrides overrides) {
         this.job = job;
         job.warnOfSnapshotsInMemory(settings.snapshots);
         if (settings.data.isEmpty()
@@ -328,6 +312,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
                     JobNodeSettings.PORTION_BYTES,
                     Deployment.LOCAL,
                     settings.restarts);
+            overrides.report(job, nodeSettings);
             ServiceFactory<JobMessage, JobNode.Signal> factory = node -> {
                 var jobNode = new JobNode(node, nodeSettings)
                         .autoscaled(job.autoscaler())
@@ -408,7 +393,8 @@ public final class LocalJob implements JobHandle, AutoCloseable {
 
     /**
      * Starts a job on new threads, and returns once all workers are up. The caller must {@linkplain #close close} the
-     * result.
+     * result. Of the operator's settings, this method reads only the variable {@code GYRE_JOB_STATE}, because a process
+     * may run several jobs.
      *
      * <p>If the settings name the folder of an earlier run, the job continues according to how that run ended:
      *
@@ -433,8 +419,56 @@ public final class LocalJob implements JobHandle, AutoCloseable {
      * @throws IllegalArgumentException if the settings have more workers than the job has key groups or fewer than its
      *     {@linkplain Job#autoscaled autoscaler} may use, or if the job needs its {@linkplain Job#startingFrom savepoint} and that does not exist
      * @throws InterruptedException if the calling thread is interrupted; the job is then closed
+     * @since 0.4.0
      */
+    public static LocalJob start(Job job, JobSettings settings) throws InterruptedException {
+        return configure(job, settings, JobOverrides.ofStateVariable());
+    }
+
+    /**
+     * Starts the job of this process as {@link #start(Job, JobSettings)} does. Flags such as {@code --job-workers} and
+     * {@code --data-dir}, their variables and the file of {@code --config} override the settings. For {@code --help}, this
+     * method lists the flags and exits.
+     *
+     * @param arguments the command line, which may also have flags of the program's own
+     * @throws IllegalArgumentException also if one of the operator's settings is wrong; the message says which
+     * @since 0.4.0
+     */
+    public static LocalJob start(Job job, JobSettings settings, String[] arguments) throws InterruptedException {
+        var config = Configuration.of(Configuration.Kind.LOCAL_JOB, List.of(arguments));
+        if (config.isHelp()) {
+            Help.printAndExit(Help.of(Setting::isForLocalJob));
+        }
+        config.check().forEach(UnreadSettings::log);
+        var values = config.newValues();
+        var started = configure(job, settings, new JobOverrides(values));
+        config.finish(job.name(), values);
+        return started;
+    }
+
+    /** Starts a job as {@link #start(Job, JobSettings)} does, with the older settings. */
     public static LocalJob start(Job job, Settings settings) throws InterruptedException {
+        var overrides = JobOverrides.ofStateVariable();
+        return launch(overrides.place(job, JobSettings.DEFAULTS), settings, overrides);
+    }
+
+    private static LocalJob configure(Job job, JobSettings settings, JobOverrides overrides) throws InterruptedException {
+        var chosen = overrides.forLocalJob(settings).fields;
+        var placed = overrides.place(job, settings);
+        var folders = LocalFolders.of(job.name(), chosen.dataDir, placed.snapshotLocation());
+        boolean canResume = chosen.dataDir.isPresent() || placed.snapshotLocation().isPresent();
+        var interval = chosen.snapshotInterval.or(() -> Optional.of(JobSettings.SNAPSHOT_INTERVAL).filter(any -> canResume));
+        int maxWorkers = chosen.maxWorkers.orElse(chosen.workers);
+        if (maxWorkers < chosen.workers) {
+            throw new IllegalArgumentException("job \"" + job.name() + "\" cannot start " + chosen.workers + " workers, because its maximum is "
+                    + maxWorkers + ": raise " + Setting.JOB_MAX_WORKERS.flag() + " or withMaxWorkers");
+        }
+        overrides.values().report(Setting.DATA_DIR, chosen.dataDir.map(Path::toAbsolutePath), Optional.empty());
+        overrides.values().report(Setting.JOB_MAX_WORKERS, maxWorkers, chosen.workers);
+        return launch(placed, new Settings(chosen.workers, maxWorkers, folders.snapshots(), interval, folders.log(), chosen.restarts), overrides);
+    }
+
+    private static LocalJob launch(Job job, Settings settings, JobOverrides overrides) throws InterruptedException {
         if (settings.snapshotInterval.isPresent() || settings.data.isPresent()) {
             job.checkInitialValues();
         }
@@ -453,7 +487,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
                 throw refusal;
             });
         }
-        var started = new LocalJob(job.withStateOfLaunch(), settings, isInBucket);
+        var started = new LocalJob(job, settings, isInBucket, overrides);
         try {
             if (!started.lifecycle.awaitWorkers(TIMEOUT)) {
                 throw new IllegalStateException(
@@ -481,8 +515,8 @@ public final class LocalJob implements JobHandle, AutoCloseable {
         if (!autoscaler.isAdviceOnly() && autoscaler.maxWorkers() > settings.maxWorkers) {
             throw new IllegalArgumentException(
                     "job \"" + job.name() + "\" is autoscaled up to " + autoscaler.maxWorkers()
-                            + " workers, but its settings allow only " + settings.maxWorkers + ": add upTo("
-                            + autoscaler.maxWorkers() + ") to the settings");
+                            + " workers, but its settings allow only " + settings.maxWorkers + ": add withMaxWorkers("
+                            + autoscaler.maxWorkers() + ") to the JobSettings, or upTo(" + autoscaler.maxWorkers() + ") to the LocalJob.Settings");
         }
     }
 
@@ -865,7 +899,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
         private final RehearsalLoad load = new RehearsalLoad();
 
         void run() throws InterruptedException {
-            try (var running = start(job(), Settings.workers(1).upTo(2))) {
+            try (var running = start(job(), JobSettings.workers(1).withMaxWorkers(2))) {
                 for (int i = 0; i < RESCALES; i++) {
                     awaitDone("a rescale to two workers", running.rescale(2));
                     if (i % RESCALES_PER_STALL == 0) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The place in which a running job keeps its keyed state: the Java heap, or RocksDB on a local disk. Pass it to
- * {@link Job#stateIn}, or set the environment variable {@code GYRE_STATE} to its {@linkplain #of text}.
+ * {@link JobSettings#withState}, or set {@code --job-state} to its {@linkplain #of text}.
  *
  * <p>The choice changes neither a job's results nor which snapshots it can resume from, so it may differ at every start and between the
  * nodes of a cluster. RocksDB needs the artifact {@code gyre-rocksdb}; see

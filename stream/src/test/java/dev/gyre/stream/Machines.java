@@ -76,8 +76,7 @@ final class Machines {
         var ids = List.copyOf(peers);
         var node = new NodesView<>(machine, () -> ids);
         var groups = RaftGroups.embed(node);
-        var launch = new ClusterJob.Launch(
-                installation.job, installation.settings, JobFlags.in(installation.arguments, Map.of()), "");
+        var launch = ClusterLaunch.embedded(installation.job, installation.settings, installation.arguments);
         var job = launch.embedNode(node, groups, ClusterJob.membership(node, groups));
         node.embed(
                 JobControl.class,

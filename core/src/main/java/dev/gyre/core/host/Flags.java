@@ -1,11 +1,21 @@
 package dev.gyre.core.host;
 
-import dev.gyre.core.host.HostFlag.Scope;
+import dev.gyre.core.Internal;
+import dev.gyre.core.config.Argument;
+import dev.gyre.core.config.ConfigFile;
+import dev.gyre.core.config.Configuration;
+import dev.gyre.core.config.Help;
+import dev.gyre.core.config.OwnFlags;
+import dev.gyre.core.config.Setting;
+import dev.gyre.core.config.Setting.Scope;
+import dev.gyre.core.config.Spelling;
+import dev.gyre.core.config.Values;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,24 +44,6 @@ import java.util.regex.Pattern;
  * treat it as a misspelling, and passes it to the service even if the host has an optional flag with that name.
  */
 public final class Flags {
-    /** The flags that the network host takes even if the service asks for them. */
-    static final Set<HostFlag> RESERVED = Set.of(
-            HostFlag.NODE,
-            HostFlag.LISTEN,
-            HostFlag.PEERS,
-            HostFlag.CLUSTER,
-            HostFlag.HTTP,
-            HostFlag.TLS_CERT,
-            HostFlag.TLS_KEY,
-            HostFlag.TLS_CA,
-            HostFlag.INSECURE,
-            HostFlag.STOP_TIMEOUT,
-            HostFlag.CONFIG);
-
-    private static final int EXIT_MISUSE = 2;
-
-    /** A process has one command line, which {@code main} hands first to this class and then to the host. */
-    private static final Set<String> DECLARED = ConcurrentHashMap.newKeySet();
 
     /** The kind of command line that is being parsed. */
     private enum Mode {
@@ -73,6 +65,7 @@ public final class Flags {
     /** The flags that the reader has asked for, each with the description of its value. */
     private final Map<String, String> asked = new LinkedHashMap<>();
 
+    private final Set<Setting> allowed = EnumSet.noneOf(Setting.class);
     private boolean isListing;
 
     private Flags(Mode mode, String... args) {
@@ -86,8 +79,8 @@ public final class Flags {
         if (mode != Mode.COMMAND) {
             for (int i = 0; i < words.size(); i++) {
                 var argument = Argument.at(words, i);
-                var flag = HostFlag.of(argument.name()).orElse(null);
-                if (flag != null && (flag.scope() == Scope.EVERY_HOST || (isNetwork && RESERVED.contains(flag)))) {
+                var flag = Setting.ofFlag(argument.name()).orElse(null);
+                if (flag != null && (flag.scope() == Scope.EVERY_HOST || (isNetwork && OwnFlags.RESERVED.contains(flag)))) {
                     taken.set(i, i + argument.wordsAs(flag));
                 }
             }
@@ -121,14 +114,13 @@ public final class Flags {
         try {
             if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
                 var known = known(reader);
-                if (List.of(args).stream().anyMatch(word -> word.matches("--help|-h") && !known.containsKey(word))) {
-                    System.out.print(help(known));
-                    System.exit(0);
+                if (List.of(args).stream().anyMatch(word -> word.matches("--help|-h") && !known.asked.containsKey(word))) {
+                    Help.printAndExit(known.help());
                 }
             }
             return new Flags(Mode.PROCESS, args).parse(reader);
         } catch (IllegalArgumentException e) {
-            throw exit(e);
+            throw Help.exit(e);
         }
     }
 
@@ -157,40 +149,48 @@ public final class Flags {
         return new Flags(Mode.COMMAND, args).parse(reader);
     }
 
-    static Set<String> declared() {
-        return Set.copyOf(DECLARED);
+    /**
+     * Lets the command line have the flag of one of the library's settings, which does not become the service's own.
+     *
+     * @hidden
+     * @since 0.4.0
+     */
+    @Internal
+    public void allow(Setting setting) {
+        allowed.add(setting);
     }
 
-    /** Reports a wrong command line and ends the process. The result only lets the caller write {@code throw}. */
-    static IllegalArgumentException exit(IllegalArgumentException wrong) {
-        System.err.println("error: " + wrong.getMessage());
-        System.exit(EXIT_MISUSE);
-        return wrong;
-    }
-
-    /** Returns the flags that a reader asks for when none is given. */
-    private static Map<String, String> known(Function<Flags, ?> reader) {
-        var flags = new Flags(Mode.COMMAND);
+    /** Returns a parser that knows the flags for which a reader asks when none is given. */
+    private static Flags known(Function<Flags, ?> reader) {
+        var flags = new Flags(Mode.PROCESS);
         flags.isListing = true;
         try {
             var unused = reader.apply(flags);
         } catch (IllegalArgumentException incomplete) {
             // The reader insists on a flag. Those that it has asked for so far are all that can be listed.
         }
-        return flags.asked;
+        return flags;
     }
 
-    private static String help(Map<String, String> known) {
-        var help = new StringBuilder(known.isEmpty() ? "" : "Flags of this program:\n");
-        known.forEach((name, value) ->
-                help.append(("  " + name + " " + value).stripTrailing()).append('\n'));
-        return help + HostFlag.help();
+    private String help() {
+        var help = new StringBuilder();
+        asked.forEach((name, value) -> {
+            if (Setting.ofFlag(name).filter(this::applies).filter(Setting::isForService).isEmpty()) {
+                help.append(("  " + name + " " + value).stripTrailing()).append('\n');
+            }
+        });
+        return (help.isEmpty() ? "" : "Flags of this program:\n" + help + "\n") + Help.ofNode(this::applies);
+    }
+
+    /** Returns whether the library's flag for a setting is accepted. Those of replicas and jobs have to be allowed. */
+    private boolean applies(Setting setting) {
+        return allowed.contains(setting) || (mode != Mode.COMMAND && !setting.isForService());
     }
 
     private <T> T parse(Function<Flags, T> reader) {
         var result = reader.apply(this);
         if (mode != Mode.COMMAND) {
-            DECLARED.addAll(asked.keySet());
+            OwnFlags.declare(asked.keySet());
         }
         for (int i = taken.nextClearBit(0); i < words.size(); i = taken.nextClearBit(i)) {
             i += wordsForHost(Argument.at(words, i));
@@ -203,24 +203,21 @@ public final class Flags {
         if (isNetwork && argument.name().equals("--help")) {
             return 1;
         }
-        var flag = HostFlag.of(argument.name())
-                .filter(known -> mode != Mode.COMMAND && known.scope() != Scope.SERVICE)
+        var flag = Setting.ofFlag(argument.name())
+                .filter(this::applies)
                 .orElseThrow(() -> unknown(argument.name()));
         boolean isShared = flag.scope() == Scope.SHARED;
-        if (!isNetwork && !(isShared && mode == Mode.SERVICE)) {
-            if (flag == HostFlag.CONFIG) {
+        boolean isAllowed = allowed.contains(flag) || flag.reader() == Setting.Reader.RAFT;
+        if (!isNetwork && !isAllowed && !(isShared && mode == Mode.SERVICE)) {
+            if (flag == Setting.CONFIG) {
                 argument.value().ifPresent(file -> ConfigFile.read(Path.of(file))); // says why it is unreadable
             }
-            NodeConfig.read(words.toArray(String[]::new)).check(); // finds a misspelt --listen
+            Configuration.of(Configuration.Kind.NODE, words).check(); // finds a misspelt --listen
             throw new IllegalArgumentException("--listen is missing: " + flag.flag()
                     + argument.value().map(value -> " " + value).orElse("") + " is for a node on the network");
         }
-        if (isShared && !argument.fits(flag)) {
-            throw new IllegalArgumentException(flag.flag() + " takes "
-                    + flag.value().label()
-                    + (flag.value() == HostFlag.Value.COUNT ? ", a positive number" : "")
-                    + (flag.value() == HostFlag.Value.DURATION ? " with a unit, such as 500ms or 10s" : "") + ", not \""
-                    + argument.value().orElse("") + "\"");
+        if (isShared || isAllowed) {
+            flag.form().check(flag.flag(), argument.valueFor(flag).orElse(""));
         }
         return argument.wordsAs(flag);
     }
@@ -228,7 +225,7 @@ public final class Flags {
     private IllegalArgumentException unknown(String name) {
         var known = new ArrayList<>(asked.keySet());
         if (mode != Mode.COMMAND) {
-            HostFlag.settings().forEach(flag -> known.add(flag.flag()));
+            Setting.all().stream().filter(this::applies).forEach(flag -> known.add(flag.flag()));
             known.add("--help");
         }
         var own = asked.isEmpty() ? "none" : String.join(" and ", asked.keySet());
@@ -291,18 +288,7 @@ public final class Flags {
      * @throws IllegalArgumentException if {@code text} is not a valid size
      */
     public static long parseSize(String name, String text) {
-        var size =
-                Pattern.compile("(\\d+(?:\\.\\d+)?) ?(?:b|([kmgt])(b|ib|i)?)?").matcher(text.toLowerCase(Locale.ROOT));
-        if (size.matches()) {
-            int power = size.group(2) == null ? 0 : "kmgt".indexOf(size.group(2)) + 1;
-            var unit =
-                    BigDecimal.valueOf("b".equals(size.group(3)) ? 1000 : 1024).pow(power);
-            var bytes = new BigDecimal(size.group(1)).multiply(unit).toBigInteger();
-            if (bytes.bitLength() < Long.SIZE) {
-                return bytes.longValue();
-            }
-        }
-        throw new IllegalArgumentException(name + " must be a size such as 4096, 512MiB or 2GB, not \"" + text + "\"");
+        return Values.size(name, text);
     }
 
     /**
@@ -322,18 +308,7 @@ public final class Flags {
      * @since 0.3.0
      */
     public static Duration parseDuration(String name, String text) {
-        var time = Pattern.compile("(\\d{1,9})(ms|s|m|h|)").matcher(text);
-        if (!time.matches()) {
-            throw new IllegalArgumentException(
-                    name + " must be a duration such as 500ms, 10s, 5m or 1h, not \"" + text + "\"");
-        }
-        long amount = Long.parseLong(time.group(1));
-        return switch (time.group(2)) {
-            case "ms" -> Duration.ofMillis(amount);
-            case "m" -> Duration.ofMinutes(amount);
-            case "h" -> Duration.ofHours(amount);
-            default -> Duration.ofSeconds(amount);
-        };
+        return Values.duration(name, text);
     }
 
     /** Returns the choice that the flag names, or the one named {@code absent} if the flag is not given. */

@@ -6,6 +6,7 @@ import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.config.UnreadSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,7 +156,7 @@ public final class LocalHost implements AutoCloseable {
             Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
         return new NodeLaunchSpec<>(
                 PayloadTypes.of(payloads),
-                NodeConfig.checkingArguments(arguments, factory, UnreadFlags::log),
+                UnreadSettings.checking(arguments, factory, UnreadSettings::log),
                 arguments);
     }
 

@@ -2,6 +2,10 @@ package dev.gyre.core.host;
 
 import dev.gyre.core.Internal;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.config.Argument;
+import dev.gyre.core.config.Configuration;
+import dev.gyre.core.config.Form;
+import dev.gyre.core.config.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -39,9 +43,9 @@ public interface NetworkHost {
     String TRAINING_PROPERTY = "gyre.training";
 
     /** The flags of this host that take a value. */
-    Set<String> FLAGS = HostFlag.settings().stream()
-            .filter(flag -> flag.value() != HostFlag.Value.NONE)
-            .map(HostFlag::flag)
+    Set<String> FLAGS = Setting.all().stream()
+            .filter(flag -> !flag.isForService() && flag.form() != Form.SWITCH)
+            .map(Setting::flag)
             .collect(Collectors.toUnmodifiableSet());
 
     /** The flags of this host that take no value. */
@@ -57,7 +61,7 @@ public interface NetworkHost {
 
     /** Returns whether the arguments, the environment or the configuration file say where the node listens. */
     static boolean isWanted(String... arguments) {
-        return NodeConfig.listens(List.of(arguments), System.getenv());
+        return Configuration.listens(List.of(arguments), System.getenv());
     }
 
     /**
@@ -82,9 +86,9 @@ public interface NetworkHost {
         List<String> rest = new ArrayList<>();
         for (int i = 0; i < words.size(); i++) {
             var argument = Argument.at(words, i);
-            var flag = HostFlag.of(argument.name())
+            var flag = Setting.ofFlag(argument.name())
                     .filter(known ->
-                            known.scope() == HostFlag.Scope.NETWORK || known.scope() == HostFlag.Scope.EVERY_HOST);
+                            known.scope() == Setting.Scope.NETWORK || known.scope() == Setting.Scope.EVERY_HOST);
             if (flag.isPresent()) {
                 i += argument.wordsAs(flag.get()) - 1;
             } else if (!SWITCHES.contains(words.get(i))) {

@@ -2,6 +2,7 @@ package dev.gyre.core.host;
 
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.config.Help;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -65,13 +66,12 @@ public final class Node {
     public static <M, S> void run(Class<M> payloads, ServiceFactory<M, S> factory, String... arguments) {
         var config = NodeConfig.orExit(arguments);
         if (config.isHelp()) {
-            System.out.print(NodeConfig.help());
-            System.exit(StdioHost.EXIT_OK);
+            Help.printAndExit(NodeConfig.help());
         }
         try {
             config.check().forEach(warning -> log.warn("{}", warning));
         } catch (IllegalArgumentException e) {
-            throw Flags.exit(e);
+            throw Help.exit(e);
         }
         if (config.isNetwork() || System.getProperty(NetworkHost.TRAINING_PROPERTY) != null) {
             runOnNetwork(payloads, factory, List.of(arguments));

@@ -5,6 +5,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.LineDecoder;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.config.UnreadSettings;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -73,14 +74,14 @@ public final class StdioHost<M, S> {
     public StdioHost(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
         this.program = new NodeLaunchSpec<>(
                 PayloadTypes.of(payloads).requireWire(),
-                NodeConfig.checkingArguments(arguments, factory, UnreadFlags::log),
+                UnreadSettings.checking(arguments, factory, UnreadSettings::log),
                 List.copyOf(arguments));
     }
 
     /** Creates the host of a process, whose settings have been checked. */
     StdioHost(Class<M> payloads, NodeConfig config, ServiceFactory<M, S> factory) {
         this.program = new NodeLaunchSpec<>(
-                PayloadTypes.of(payloads).requireWire(), config.checking(factory), config.serviceArguments());
+                PayloadTypes.of(payloads).requireWire(), config.configuring(factory), config.serviceArguments());
     }
 
     /**

@@ -19,6 +19,7 @@ import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.config.ServiceArguments;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -2,6 +2,7 @@ package dev.gyre.core.simulation;
 
 import dev.gyre.core.Internal;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.config.UnreadSettings;
 import dev.gyre.core.harness.Draws;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.harness.SecondJvm;
@@ -773,7 +774,7 @@ public final class Simulation<M, S> {
         var parts = new ArrayList<>(services);
         var warnings =
                 new ArrayList<String>(); // logged here, because the output of nodes is shown only after a failure
-        var checked = NodeConfig.checkingArguments(arguments, factory, warnings::add);
+        var checked = UnreadSettings.checking(arguments, factory, warnings::add);
         machines().forEach(id -> parts.add(new Part<>(id, payloads, checked, arguments)));
         cluster.start(parts);
         warnings.stream().filter(loggedWarnings::add).forEach(log::warn);

@@ -52,7 +52,7 @@ class FlagsTest {
             --listen a:1 --peer=x          | Did you mean --peers?
             --listen a:1 --data d          | Did you mean --data-dir?
             --cluster shop                 | --listen is missing
-            --listen a:1 --idle-timeout 5m | --idle-timeout takes SECONDS, not "5m"
+            --listen a:1 --idle-timeout 5m | --idle-timeout must be a whole number of seconds, not "5m"
             --join                         | unknown flag --join
             --loud=yes                     | --loud must be true or false
             --wait soon                    | --wait must be a duration

@@ -40,7 +40,7 @@ class NodeConfigTest {
         assertThat(config.serviceArguments())
                 .containsExactly("--cluster-state", "new", "--raft-election-timeout", "2s");
         assertThatThrownBy(() -> NodeConfig.read(words("--listen localhost:1"), Map.of("GYRE_CLUSTER_STATE", "old")))
-                .hasMessage("GYRE_CLUSTER_STATE takes new|existing, not \"old\"");
+                .hasMessage("GYRE_CLUSTER_STATE must be new or existing, not \"old\"");
     }
 
     @Test
@@ -158,15 +158,22 @@ class NodeConfigTest {
                 .allMatch(config -> config.serviceArguments().equals(words("--idle-timeout 500")));
     }
 
-    @Test
-    void joinVariableGivesAWarningUnlessTheNodeIsLaunchedAsAJob() {
-        assertThat(NodeConfig.read(words(SERVER), Map.of("GYRE_JOIN", "true")).check())
-                .singleElement()
-                .asString()
-                .contains("use the flag --join");
-        assertThat(NodeConfig.read(words(SERVER), Map.of("GYRE_JOIN", "true", "GYRE_FOUNDERS", "n0"))
-                        .check())
-                .isEmpty();
+    @ParameterizedTest
+    @CsvSource({
+        "GYRE_JOB_WORKER, did you mean GYRE_JOB_WORKERS?",
+        "GYRE_SNAPSHOT, did you mean GYRE_JOB_SNAPSHOTS?",
+        "GYRE_STATEQUOTA, did you mean GYRE_STATE_QUOTA?",
+        "GYRE_STATE, because GYRE_JOB_STATE is set too"
+    })
+    void ignoredVariableOfAReplicaOrJobIsReported(String variable, String advice) {
+        var environment = Map.of(variable, "1", "GYRE_JOIN", "true", "GYRE_JOB_STATE", "heap");
+        assertThat(NodeConfig.read(words(SERVER), environment).check()).singleElement().asString().contains(advice);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--auth", "--token-file"})
+    void flagThatOtherProgramsUseForAuthenticationIsReported(String flag) {
+        assertThat(NodeConfig.read(words(SERVER + " " + flag + " tokens"), Map.of()).check()).singleElement().asString().contains("resembles --auth-tokens");
     }
 
     @Test

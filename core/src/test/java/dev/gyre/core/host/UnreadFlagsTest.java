@@ -3,7 +3,9 @@ package dev.gyre.core.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.loop.ServiceArguments;
+import dev.gyre.core.config.ServiceArguments;
+import dev.gyre.core.config.Setting;
+import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.testsupport.CapturedLog;
@@ -26,7 +28,7 @@ class UnreadFlagsTest {
     private static List<String> warnings(ServiceFactory<Msg, Void> factory, String line) {
         try (var host = LocalHost.of(1)) {
             return CapturedLog.during(() -> host.startAll(Msg.class, factory, line.split(" ", -1)))
-                    .linesWith("UnreadFlags");
+                    .linesWith("UnreadSettings");
         }
     }
 
@@ -45,7 +47,7 @@ class UnreadFlagsTest {
     @Test
     void flagsThatAreReadOrBelongToTheServiceAreNotLogged() {
         ServiceFactory<Msg, Void> reader = node -> {
-            ServiceArguments.markRead(node.arguments(), "--raft-heartbeat");
+            SettingValues.of(node.arguments()).markRead(Setting.RAFT_HEARTBEAT);
             return IDLE.create(node);
         };
 

@@ -1,6 +1,7 @@
 package dev.gyre.maelstrom.simulate;
 
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.config.UnreadSettings;
 import dev.gyre.core.host.NodeConfig;
 import dev.gyre.core.simulation.StepBudget;
 import java.util.List;
@@ -33,7 +34,7 @@ public record Program<M, S>(Class<M> payloads, ServiceFactory<M, S> factory, Lis
     /** Returns this program with nodes that report the library's flags that nothing reads, on each start. */
     public Program<M, S> checkingArguments(Consumer<String> warnings) {
         return new Program<>(
-                payloads, NodeConfig.checkingArguments(arguments, factory, warnings), arguments, stepBudget);
+                payloads, UnreadSettings.checking(arguments, factory, warnings), arguments, stepBudget);
     }
 
     /** Returns this program with another step budget. */

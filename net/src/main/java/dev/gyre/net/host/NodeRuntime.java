@@ -102,7 +102,7 @@ public final class NodeRuntime<M, S> {
     }
 
     /** Returns the ids of the node and its configured peers, sorted so that all nodes see the same order. */
-    static List<String> nodeIds(NetSettings settings) {
+    public static List<String> nodeIds(NetSettings settings) {
         var ids = new TreeSet<>(settings.peers().keySet());
         ids.add(settings.nodeId());
         return List.copyOf(ids);

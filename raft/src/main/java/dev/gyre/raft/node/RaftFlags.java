@@ -1,90 +1,63 @@
 package dev.gyre.raft.node;
 
+import dev.gyre.core.config.Given;
+import dev.gyre.core.config.Setting;
+import dev.gyre.core.config.SettingValues;
+import dev.gyre.core.config.Values;
 import dev.gyre.core.host.Flags;
-import dev.gyre.core.loop.InvalidSetting;
-import dev.gyre.core.loop.ServiceArguments;
+import dev.gyre.core.config.InvalidSetting;
+import dev.gyre.core.config.ServiceArguments;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.shared.ClusterState;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 
-/** The flags with which an operator overrides the options of all groups of a node. */
+/** The settings with which an operator overrides the options of all groups of a node. */
 final class RaftFlags {
-    private static final String CLUSTER_STATE = "--cluster-state";
-    private static final String ELECTION_TIMEOUT = "--raft-election-timeout";
-    private static final String HEARTBEAT = "--raft-heartbeat";
-    private static final String REQUEST_TIMEOUT = "--raft-request-timeout";
-    private static final String CATCH_UP_TIMEOUT = "--raft-catch-up-timeout";
-
-    private static final Pattern DURATION = Pattern.compile("[1-9]\\d{0,5}(ms|s|m)");
-
     private static final int HEARTBEATS_PER_ELECTION_TIMEOUT = 4;
 
     /** A request outlasts a few elections. */
     private static final int ELECTION_TIMEOUTS_PER_REQUEST = 8;
 
-    private final List<String> arguments;
+    private final SettingValues values;
     private final ClusterState clusterState;
     private final Optional<Duration> electionTimeout;
     private final Optional<Duration> heartbeat;
     private final Optional<Duration> requestTimeout;
     private final Optional<Duration> catchUpTimeout;
 
-    private RaftFlags(List<String> arguments) {
-        this.arguments = arguments;
-        this.clusterState = value(CLUSTER_STATE).map(this::parseState).orElse(ClusterState.UNSTATED);
-        this.electionTimeout = duration(ELECTION_TIMEOUT);
-        this.heartbeat = duration(HEARTBEAT);
-        this.requestTimeout = duration(REQUEST_TIMEOUT);
-        this.catchUpTimeout = duration(CATCH_UP_TIMEOUT);
+    private RaftFlags(SettingValues values) {
+        this.values = values;
+        var stated = values.read(Setting.CLUSTER_STATE, text -> ClusterState.valueOf(text.toUpperCase(Locale.ROOT)));
+        this.clusterState = stated.orElse(ClusterState.UNSTATED);
+        this.electionTimeout = values.read(Setting.RAFT_ELECTION_TIMEOUT, Values::timeout);
+        this.heartbeat = values.read(Setting.RAFT_HEARTBEAT, Values::timeout);
+        this.requestTimeout = values.read(Setting.RAFT_REQUEST_TIMEOUT, Values::timeout);
+        this.catchUpTimeout = values.read(Setting.RAFT_CATCH_UP_TIMEOUT, Values::timeout);
+        // A variable may single out the joining nodes of a cluster whose nodes share their other settings.
+        boolean isJoining = values.peek(Setting.JOIN)
+                .filter(join -> join.value().equals("true") && join.source() != Given.Source.VARIABLE)
+                .isPresent();
+        if (clusterState == ClusterState.NEW && isJoining) {
+            throw new InvalidSetting(values.origin(Setting.CLUSTER_STATE) + " new contradicts " + values.origin(Setting.JOIN) + ": remove one of them");
+        }
+        values.report(Setting.CLUSTER_STATE, stated, Optional.empty());
     }
 
     /**
-     * Finds the flags among the arguments of a node, and ignores all others.
+     * Reads the settings of the node that has these arguments.
      *
      * @throws InvalidSetting if a value is malformed
      */
     static RaftFlags in(List<String> arguments) {
-        return new RaftFlags(arguments);
-    }
-
-    private Optional<String> value(String flag) {
-        ServiceArguments.markRead(arguments, flag);
-        for (int i = 0; i < arguments.size(); i++) {
-            var word = arguments.get(i);
-            if (word.equals(flag)) {
-                return Optional.of(i + 1 < arguments.size() ? arguments.get(i + 1) : "");
-            } else if (word.startsWith(flag + "=")) {
-                return Optional.of(word.substring(flag.length() + 1));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private ClusterState parseState(String text) {
-        if (text.equals("new") && (arguments.contains("--join") || arguments.contains("--join=true"))) {
-            throw new InvalidSetting(CLUSTER_STATE + " new contradicts --join: remove one of them");
-        }
-        return switch (text) {
-            case "new" -> ClusterState.NEW;
-            case "existing" -> ClusterState.EXISTING;
-            default -> throw new InvalidSetting(CLUSTER_STATE + " must be new or existing, not \"" + text + "\"");
-        };
-    }
-
-    private Optional<Duration> duration(String flag) {
-        return value(flag).map(text -> {
-            if (!DURATION.matcher(text).matches()) {
-                throw new InvalidSetting(flag
-                        + " must be a positive duration with a unit, such as 500ms, 2s or 10m, not \"" + text + "\"");
-            }
-            return Flags.parseDuration(flag, text);
-        });
+        return new RaftFlags(SettingValues.of(arguments));
     }
 
     ClusterState clusterState() {
@@ -105,11 +78,30 @@ final class RaftFlags {
                 .filter(derived -> derived.compareTo(proposals.timeout()) > 0)
                 .orElse(proposals.timeout()));
         var timing = applyTo(settings.timing());
-        return timing.equals(settings.timing()) && timeout.equals(proposals.timeout())
+        var result = timing.equals(settings.timing()) && timeout.equals(proposals.timeout())
                 ? options
                 : options.settings(new RaftSettings(
                                 timing, settings.limits(), settings.compaction(), settings.leaseDrift()))
                         .proposals(new RaftOptions.Proposing(timeout, proposals.waitingMax(), proposals.isForwarded()));
+        report(result.settings().timing(), result.proposals().timeout());
+        return result;
+    }
+
+    private void report(Timing timing, Duration timeout) {
+        report(Setting.RAFT_ELECTION_TIMEOUT, timing, Timing::electionTimeoutMinNanos);
+        report(Setting.RAFT_CATCH_UP_TIMEOUT, timing, Timing::catchUpTimeoutNanos);
+        if (electionTimeout.isPresent()) {
+            var interval = Duration.ofNanos(timing.heartbeatIntervalNanos());
+            values.reportDerived(Setting.RAFT_HEARTBEAT, interval, Setting.RAFT_ELECTION_TIMEOUT);
+            values.reportDerived(Setting.RAFT_REQUEST_TIMEOUT, timeout, Setting.RAFT_ELECTION_TIMEOUT);
+        } else {
+            report(Setting.RAFT_HEARTBEAT, timing, Timing::heartbeatIntervalNanos);
+            values.report(Setting.RAFT_REQUEST_TIMEOUT, timeout, RaftOptions.Proposing.defaults().timeout());
+        }
+    }
+
+    private void report(Setting setting, Timing timing, ToLongFunction<Timing> nanos) {
+        values.report(setting, Duration.ofNanos(nanos.applyAsLong(timing)), Duration.ofNanos(nanos.applyAsLong(Timing.defaults())));
     }
 
     private Timing applyTo(Timing timing) {
@@ -121,8 +113,8 @@ final class RaftFlags {
                                 ? min / HEARTBEATS_PER_ELECTION_TIMEOUT
                                 : timing.heartbeatIntervalNanos());
         if (interval > min / 3) {
-            throw new InvalidSetting(HEARTBEAT + " must be at most a third of the election timeout of "
-                    + TimeUnit.NANOSECONDS.toMillis(min) + " ms: lower it, or raise " + ELECTION_TIMEOUT);
+            throw new InvalidSetting(values.origin(Setting.RAFT_HEARTBEAT) + " must be at most a third of the election timeout of "
+                    + TimeUnit.NANOSECONDS.toMillis(min) + " ms: lower it, or raise " + values.origin(Setting.RAFT_ELECTION_TIMEOUT));
         }
         return new Timing(
                 min,

@@ -1,13 +1,19 @@
 package dev.gyre.raft.replicated;
 
 import dev.gyre.core.Internal;
+import dev.gyre.core.config.Form;
+import dev.gyre.core.config.Given;
+import dev.gyre.core.config.Setting;
+import dev.gyre.core.config.SettingValues;
+import dev.gyre.core.config.Values;
 import dev.gyre.core.host.Flags;
-import dev.gyre.core.loop.ServiceArguments;
+import dev.gyre.core.config.ServiceArguments;
 import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The flags that every {@code Replica} and {@link ReplicatedNode} reads from the arguments of its node.
+ * The flags that every {@code Replica} and {@link ReplicatedNode} reads. Like all settings, they can also be variables
+ * or entries of the configuration file.
  *
  * <ul>
  *   <li>{@code --join} starts a node that is not a member yet and waits to be added. It has no effect once the node has
@@ -31,12 +37,10 @@ public final class ReplicaFlags {
      */
     private static final int DEFAULT_HEAP_SHARE = 8;
 
-    private final boolean isJoining;
-    private final OptionalLong quotaBytes;
+    private final SettingValues values;
 
-    private ReplicaFlags(boolean isJoining, OptionalLong quotaBytes) {
-        this.isJoining = isJoining;
-        this.quotaBytes = quotaBytes;
+    private ReplicaFlags(SettingValues values) {
+        this.values = values;
     }
 
     /**
@@ -45,41 +49,38 @@ public final class ReplicaFlags {
      * @throws IllegalArgumentException if a value is malformed
      */
     public static ReplicaFlags read(Flags flags) {
+        flags.allow(Setting.JOIN);
+        flags.allow(Setting.STATE_QUOTA);
         long quota = flags.size(STATE_QUOTA, -1);
-        return new ReplicaFlags(flags.isOn(JOIN), quota < 0 ? OptionalLong.empty() : OptionalLong.of(quota));
+        var join = JOIN + "=" + flags.isOn(JOIN);
+        return in(quota < 0 ? List.of(join) : List.of(join, STATE_QUOTA + "=" + quota));
     }
 
     /**
-     * Finds the flags among the arguments of a node, and ignores all others, which belong to the service.
+     * Returns the settings of the node that has these arguments.
      *
      * @hidden
      */
     @Internal
     public static ReplicaFlags in(List<String> arguments) {
-        ServiceArguments.markRead(arguments, STATE_QUOTA);
-        var quota = OptionalLong.empty();
-        for (int i = 0; i < arguments.size(); i++) {
-            var word = arguments.get(i);
-            if (word.equals(STATE_QUOTA)) {
-                var value = i + 1 < arguments.size() ? arguments.get(i + 1) : "";
-                quota = OptionalLong.of(Flags.parseSize(STATE_QUOTA, value));
-            } else if (word.startsWith(STATE_QUOTA + "=")) {
-                quota = OptionalLong.of(Flags.parseSize(STATE_QUOTA, word.substring(STATE_QUOTA.length() + 1)));
-            }
-        }
-        return new ReplicaFlags(isJoining(arguments), quota);
+        return new ReplicaFlags(SettingValues.of(arguments));
     }
 
     /**
-     * Returns whether the {@linkplain dev.gyre.core.NodeContext#arguments arguments} of a node contain {@code --join}.
-     * Such a node starts its group with {@link dev.gyre.raft.core.Membership#NONE}, and waits to be added.
+     * Returns whether the node that has these {@linkplain dev.gyre.core.NodeContext#arguments arguments} was started with
+     * {@code --join}. Such a node starts its group with {@link dev.gyre.raft.core.Membership#NONE}, and waits to be added.
      */
     public static boolean isJoining(List<String> arguments) {
-        ServiceArguments.markRead(arguments, JOIN);
-        return arguments.contains(JOIN) || arguments.contains(JOIN + "=true");
+        return in(arguments).isJoining();
     }
 
     boolean isJoining() {
+        // A flag with another value, such as --join=host:port, is the service's own.
+        boolean isOwn = values.peek(Setting.JOIN)
+                .filter(join -> join.source() == Given.Source.FLAG && !Form.SWITCH.fits(join.value()))
+                .isPresent();
+        boolean isJoining = !isOwn && values.isOn(Setting.JOIN);
+        values.report(Setting.JOIN, isJoining, false);
         return isJoining;
     }
 
@@ -89,13 +90,25 @@ public final class ReplicaFlags {
     }
 
     /**
-     * Returns the quota of the flag, or else the given one. The result is {@link Long#MAX_VALUE} if that is 0.
+     * Returns the operator's quota, or else the given one. The result is {@link Long#MAX_VALUE} if that is 0.
      *
      * @hidden
      */
     @Internal
     public long quotaOr(long defaultBytes) {
-        long bytes = quotaBytes.orElse(defaultBytes);
+        return quotaOr(defaultBytes, defaultBytes);
+    }
+
+    /**
+     * Returns the quota as {@link #quotaOr(long)} does, for a program that may have chosen its own.
+     *
+     * @hidden
+     * @since 0.4.0
+     */
+    @Internal
+    public long quotaOr(long programBytes, long defaultBytes) {
+        long bytes = values.read(Setting.STATE_QUOTA, text -> Values.size("the value", text)).orElse(programBytes);
+        values.report(Setting.STATE_QUOTA, bytes, defaultBytes);
         return bytes == 0 ? Long.MAX_VALUE : bytes;
     }
 }

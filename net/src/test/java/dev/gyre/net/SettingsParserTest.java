@@ -1,24 +1,29 @@
-package dev.gyre.net.host;
+package dev.gyre.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.config.Configuration;
 import dev.gyre.core.host.NodeConfig;
-import dev.gyre.net.Address;
-import dev.gyre.net.NetSettings;
+import dev.gyre.net.host.NodeRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SettingsParserTest {
+    private static Configuration read(List<String> arguments, Map<String, String> environment) {
+        return new Configuration(Configuration.Kind.NODE, arguments, environment, Set.of());
+    }
+
     private static NetSettings read(Map<String, String> environment, String... arguments) {
-        return new SettingsParser(NodeConfig.read(List.of(arguments), environment)).settings();
+        return new SettingsParser(read(List.of(arguments), environment)).settings();
     }
 
     @Test
@@ -74,7 +79,7 @@ class SettingsParserTest {
     void optionsComeFromFlagsVariablesAndTheFile(@TempDir Path folder) throws Exception {
         var file = Files.writeString(
                 folder.resolve("node.conf"), "auth-clients=clients\ntls-client-ca=ca.pem\nidle-timeout=0\n");
-        var config = NodeConfig.read(
+        var config = read(
                 List.of("--listen=0.0.0.0:1", "--advertise=db-1:7000", "--max-connections", "50", "--config=" + file),
                 Map.of("GYRE_PROBES", "0.0.0.0:9090", "GYRE_AUTH_TOKENS", "tokens"));
 
@@ -92,7 +97,7 @@ class SettingsParserTest {
     @Test
     void wrongValueIsReportedWithItsVariableOrLine(@TempDir Path folder) throws Exception {
         var file = Files.writeString(folder.resolve("node.conf"), "node=n0\nlisten=7000\n");
-        var config = NodeConfig.read(List.of("--config", file.toString()), Map.of("GYRE_ADVERTISE", "0.0.0.0:7000"));
+        var config = read(List.of("--config", file.toString()), Map.of("GYRE_ADVERTISE", "0.0.0.0:7000"));
 
         assertThatThrownBy(new SettingsParser(config)::settings)
                 .hasMessageStartingWith(file + ", line 2: listen: an address must be host:port");

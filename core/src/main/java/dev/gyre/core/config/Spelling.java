@@ -1,4 +1,4 @@
-package dev.gyre.core.host;
+package dev.gyre.core.config;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Compares names of settings, ignoring case and punctuation, in order to recognize misspellings. */
-final class Spelling {
+public final class Spelling {
     /** Names shorter than this are one edit away from many ordinary words, and two edits from most. */
     private static final int LONG_NAME = 6;
 
     private Spelling() {}
 
     /** Returns the known name that {@code word} most likely stands for, if any is close. */
-    static Optional<String> nearest(String word, Collection<String> known) {
+    public static Optional<String> nearest(String word, Collection<String> known) {
         var letters = letters(word);
         return known.stream()
                 .filter(name -> distance(word, name) <= (letters(name).length() < LONG_NAME ? 1 : 2)
@@ -33,7 +33,7 @@ final class Spelling {
     }
 
     /** Returns the number of insertions, deletions, substitutions and swaps of neighbours between two names. */
-    static int distance(String first, String second) {
+    public static int distance(String first, String second) {
         var a = letters(first);
         var b = letters(second);
         if (Math.abs(a.length() - b.length()) > LONG_NAME) {

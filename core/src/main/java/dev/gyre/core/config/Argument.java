@@ -1,7 +1,8 @@
-package dev.gyre.core.host;
+package dev.gyre.core.config;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * A word of a command line, read as a flag with the value that it would have.
@@ -10,8 +11,13 @@ import java.util.Optional;
  * @param attached the rest of a word of the form {@code --flag=value}
  * @param next the following word, unless that is a flag itself
  */
-record Argument(String name, Optional<String> attached, Optional<String> next) {
-    static Argument at(List<String> words, int index) {
+public record Argument(String name, Optional<String> attached, Optional<String> next) {
+    /** Returns each word as an argument, values included. */
+    static List<Argument> all(List<String> words) {
+        return IntStream.range(0, words.size()).mapToObj(index -> at(words, index)).toList();
+    }
+
+    public static Argument at(List<String> words, int index) {
         var word = words.get(index);
         int equals = word.indexOf('=');
         if (equals > 0) {
@@ -22,27 +28,27 @@ record Argument(String name, Optional<String> attached, Optional<String> next) {
     }
 
     /** Returns the value, for a flag that takes one. */
-    Optional<String> value() {
+    public Optional<String> value() {
         return attached.or(() -> next);
     }
 
     /** Returns the value as {@code flag} would take it; a switch without a value is {@code true}. */
-    Optional<String> valueFor(HostFlag flag) {
-        return flag.value() == HostFlag.Value.NONE ? Optional.of(attached.orElse("true")) : value();
+    public Optional<String> valueFor(Setting flag) {
+        return flag.form() == Form.SWITCH ? Optional.of(attached.orElse("true")) : value();
     }
 
     /** Returns whether the value has the form that {@code flag} takes. */
-    boolean fits(HostFlag flag) {
-        return valueFor(flag).filter(flag.value()::fits).isPresent();
+    public boolean fits(Setting flag) {
+        return valueFor(flag).filter(flag.form()::fits).isPresent();
     }
 
     /** Returns how many words this argument occupies as {@code flag}. */
-    int wordsAs(HostFlag flag) {
-        return flag.value() != HostFlag.Value.NONE && next.isPresent() ? 2 : 1;
+    public int wordsAs(Setting flag) {
+        return flag.form() != Form.SWITCH && next.isPresent() ? 2 : 1;
     }
 
     /** Returns whether the word begins with a hyphen, or with a dash that a word processor made of two. */
-    boolean isDashed() {
+    public boolean isDashed() {
         return !name.isEmpty() && Character.getType(name.charAt(0)) == Character.DASH_PUNCTUATION;
     }
 }

@@ -1,4 +1,4 @@
-package dev.gyre.core.host;
+package dev.gyre.core.config;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
  * other encodings, quotes, trailing spaces and comments, and Windows paths. {@code Properties} takes all of these as
  * part of a name or value, and cannot report line numbers.
  */
-final class ConfigFile {
+public final class ConfigFile {
     /** Far more than any list of settings; a larger file was named by mistake. */
     private static final int MAX_BYTES = 1 << 20;
 
@@ -42,7 +42,7 @@ final class ConfigFile {
      * @param text the value as it is written, with quotes and comment
      * @param where the file and line, for messages
      */
-    record Entry(String key, String text, String where) {
+    public record Entry(String key, String text, String where) {
         /**
          * Returns the value without quotes, comment and escapes.
          *
@@ -83,7 +83,7 @@ final class ConfigFile {
      *
      * @throws IllegalArgumentException if the file cannot be read
      */
-    static List<Entry> read(Path file) {
+    public static List<Entry> read(Path file) {
         var lines = decode(bytes(file)).lines().toList();
         var entries = new ArrayList<Entry>();
         for (int i = 0; i < lines.size(); i++) {

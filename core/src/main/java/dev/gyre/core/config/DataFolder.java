@@ -1,4 +1,4 @@
-package dev.gyre.core.host;
+package dev.gyre.core.config;
 
 import java.io.File;
 import java.io.IOException;

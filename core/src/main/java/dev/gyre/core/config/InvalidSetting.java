@@ -1,4 +1,4 @@
-package dev.gyre.core.loop;
+package dev.gyre.core.config;
 
 /** A setting of the operator that the library refuses while the service is created. The host reports it like its own. */
 public final class InvalidSetting extends IllegalArgumentException {
@@ -6,5 +6,9 @@ public final class InvalidSetting extends IllegalArgumentException {
 
     public InvalidSetting(String message) {
         super(message);
+    }
+
+    public InvalidSetting(String message, Throwable cause) {
+        super(message, cause);
     }
 }

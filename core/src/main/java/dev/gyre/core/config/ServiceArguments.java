@@ -1,0 +1,40 @@
+package dev.gyre.core.config;
+
+import java.util.AbstractList;
+import java.util.List;
+import java.util.RandomAccess;
+import java.util.Set;
+
+/**
+ * The unmodifiable arguments of a node, which carry its {@link SettingValues}. Services pass their arguments to methods
+ * such as {@code ReplicaFlags.isJoining}, and these thereby see variables and the configuration file too.
+ */
+public final class ServiceArguments extends AbstractList<String> implements RandomAccess {
+    private final List<String> words;
+    private volatile SettingValues settings;
+
+    /** Creates arguments whose settings are the flags among them. */
+    public ServiceArguments(List<String> words) {
+        this.words = List.copyOf(words);
+        this.settings = SettingValues.ofFlags(words, Set.of());
+    }
+
+    /** Replaces the settings of a node, before its service is created. */
+    static void install(List<String> arguments, SettingValues settings) {
+        ((ServiceArguments) arguments).settings = settings;
+    }
+
+    SettingValues settings() {
+        return settings;
+    }
+
+    @Override
+    public String get(int index) {
+        return words.get(index);
+    }
+
+    @Override
+    public int size() {
+        return words.size();
+    }
+}

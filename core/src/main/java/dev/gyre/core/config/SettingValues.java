@@ -1,0 +1,152 @@
+package dev.gyre.core.config;
+
+import dev.gyre.core.config.Given.Source;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The settings of one node, from whichever source. It also records which of them have been read, so that the host can
+ * warn of the others, and which values are in effect, for {@code --print-settings}. Thread-safe.
+ */
+public final class SettingValues {
+    private record Effective(String value, String origin) {}
+
+    private final Map<Setting, Given> given = new EnumMap<>(Setting.class);
+    private final Set<Setting> read = EnumSet.noneOf(Setting.class);
+
+    /** The groups or jobs of a node may have different values. */
+    private final Map<Setting, Set<Effective>> effective = new EnumMap<>(Setting.class);
+
+    SettingValues(Map<Setting, Given> given) {
+        this.given.putAll(given);
+    }
+
+    /** Returns the settings of the node that has these arguments, or the flags in any other list. */
+    public static SettingValues of(List<String> arguments) {
+        return arguments instanceof ServiceArguments own ? own.settings() : ofFlags(arguments, Set.of());
+    }
+
+    /** @param own the flags that belong to the service */
+    static SettingValues ofFlags(List<String> words, Set<String> own) {
+        return new SettingValues(flagsIn(words, own));
+    }
+
+    /** Returns the settings that consist of one variable of this process, if that is set. */
+    public static SettingValues ofVariable(Setting setting) {
+        return new SettingValues(Given.in(System.getenv(), setting).map(value -> Map.of(setting, value)).orElse(Map.of()));
+    }
+
+    /** Finds the flags for Raft, replicas and jobs, which apply under every host. */
+    static Map<Setting, Given> flagsIn(List<String> words, Set<String> own) {
+        var flags = new EnumMap<Setting, Given>(Setting.class);
+        for (var setting : Setting.all()) {
+            boolean isOwn = setting.scope() == Setting.Scope.UNLESS_OWN && own.contains(setting.flag());
+            if (setting.reader() != Setting.Reader.HOST && !isOwn) {
+                Given.in(words, setting).ifPresent(value -> flags.put(setting, value));
+            }
+        }
+        return flags;
+    }
+
+    /** Gives a setting the value of its method, unless the operator has given it one. */
+    public synchronized void offer(Setting setting, Object value) {
+        var text = Values.format(value);
+        given.putIfAbsent(setting, new Given(text, text, Source.PROGRAM, setting.method().orElseThrow()));
+    }
+
+    /** Returns the value of a setting without checking it, and without marking it as read. */
+    public synchronized Optional<Given> peek(Setting setting) {
+        return Optional.ofNullable(given.get(setting));
+    }
+
+    /** Returns where a setting comes from, or else its flag, for messages. */
+    public String origin(Setting setting) {
+        return peek(setting).map(Given::origin).orElse(setting.flag());
+    }
+
+    /**
+     * Returns what {@code parser} makes of a setting, if that is given, and marks it as read.
+     *
+     * @throws InvalidSetting if the value has the wrong form, or the parser refuses it; the message names its origin
+     */
+    public <T> Optional<T> read(Setting setting, Function<String, T> parser) {
+        markRead(setting);
+        return peek(setting).map(value -> {
+            setting.form().check(value.origin(), value.value());
+            try {
+                return parser.apply(value.value());
+            } catch (IllegalArgumentException | IllegalStateException e) {
+                throw new InvalidSetting(value.origin() + ": " + e.getMessage(), e);
+            }
+        });
+    }
+
+    /** Reads a switch. */
+    public boolean isOn(Setting setting) {
+        return read(setting, Boolean::parseBoolean).orElse(false);
+    }
+
+    /** Records that the given value of a setting, if there is one, takes effect. */
+    public synchronized void markRead(Setting setting) {
+        read.add(setting);
+    }
+
+    synchronized boolean isRead(Setting setting) {
+        return read.contains(setting);
+    }
+
+    /**
+     * Records the value that is in effect. Unless it was {@linkplain #read read}, it is the program's if it differs from
+     * the default.
+     *
+     * @param value anything that {@link Values#format} accepts; an empty optional stands for the declared default
+     */
+    public void report(Setting setting, Object value, Object defaultValue) {
+        add(setting, value, value.equals(defaultValue) ? "default" : "program");
+    }
+
+    /** Records a value that follows from another setting, unless it has been given itself. */
+    public void reportDerived(Setting setting, Object value, Setting cause) {
+        add(setting, value, "follows " + cause.key());
+    }
+
+    /** Attributes a setting to the program, which has added its flag to the command line. */
+    public synchronized void attributeToProgram(Setting setting) {
+        var reported = effective.getOrDefault(setting, new LinkedHashSet<>());
+        var values = reported.stream().map(each -> new Effective(each.value(), "program")).toList();
+        reported.clear();
+        reported.addAll(values);
+    }
+
+    private synchronized void add(Setting setting, Object value, String originUnlessGiven) {
+        var origin = peek(setting)
+                .filter(any -> isRead(setting))
+                .map(own -> switch (own.source()) {
+                    case FLAG -> "flag";
+                    case VARIABLE -> "variable " + own.origin();
+                    case FILE -> "file " + own.origin().replaceFirst(": " + setting.key() + "$", "");
+                    case PROGRAM -> "program";
+                })
+                .orElse(originUnlessGiven);
+        var text = Values.format(value);
+        effective.computeIfAbsent(setting, absent -> new LinkedHashSet<>()).add(new Effective(text.isEmpty() ? setting.defaultText() : text, origin));
+    }
+
+    /**
+     * Returns a line for each value that has been reported. No setting holds a secret: credentials are in files, or in the
+     * environment of a connector.
+     */
+    synchronized List<String> describe() {
+        var lines = new ArrayList<String>();
+        effective.forEach((setting, values) -> values.forEach(each -> lines.add(Values.printable(
+                "  %-21s = %-32s # %s".formatted(setting.key(), each.value(), each.origin())))));
+        return lines;
+    }
+}

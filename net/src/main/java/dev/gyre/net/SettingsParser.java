@@ -1,0 +1,281 @@
+package dev.gyre.net;
+
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.config.Configuration;
+import dev.gyre.core.config.Given;
+import dev.gyre.core.config.Setting;
+import dev.gyre.core.config.SettingValues;
+import dev.gyre.core.config.Values;
+import dev.gyre.core.host.Flags;
+import dev.gyre.core.host.NodeConfig;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Converts a {@link Configuration} into {@link NetSettings} and {@link NetOptions}.
+ *
+ * <p>The program of an embedded node has settings of its own, and perhaps flags with the same names as the host's. There
+ * a flag sets only what the program has left at its default, so that it never moves the node away from its data.
+ */
+final class SettingsParser {
+    private static final List<Setting> TLS = List.of(Setting.TLS_CERT, Setting.TLS_KEY, Setting.TLS_CA);
+
+    private static final NetSettings DEFAULTS = NetSettings.of("unnamed");
+
+    /** How a flag of an embedded node relates to the program's settings. */
+    private enum Kind {
+        /** It does not apply: it could cut the node off from its data or peers, or take a port of the application. */
+        IDENTITY,
+        /** It replaces a default, and otherwise gives a warning. */
+        OPTION,
+        /** It replaces a default, and is otherwise refused. */
+        SECURITY
+    }
+
+    private final Configuration config;
+    private final SettingValues values;
+    private final boolean isEmbedded;
+    private final Consumer<String> warnings;
+
+    /** Creates the parser of a process whose settings all come from {@code config}. */
+    SettingsParser(Configuration config) {
+        this(config, false, warning -> {});
+    }
+
+    private SettingsParser(Configuration config, boolean isEmbedded, Consumer<String> warnings) {
+        this.config = config;
+        this.values = config.newValues();
+        this.isEmbedded = isEmbedded;
+        this.warnings = warnings;
+    }
+
+    /** Returns the parser of an embedded node, which reports the flags that it cannot apply to {@code warnings}. */
+    static SettingsParser ofEmbedded(Configuration config, Consumer<String> warnings) {
+        return new SettingsParser(config, true, warnings);
+    }
+
+    /** Returns a factory whose service finds the settings for Raft, replicas and jobs. */
+    <M, S> ServiceFactory<M, S> configuring(ServiceFactory<M, S> factory) {
+        return config.configuring(factory, values);
+    }
+
+    /**
+     * Returns the node's identity, addresses, folder and certificates.
+     *
+     * @throws IllegalArgumentException if a value is missing or wrong; the message says where it came from
+     */
+    NetSettings settings() {
+        require(Setting.NODE);
+        var settings = applyTo(DEFAULTS);
+        var own = settings.peers().get(settings.nodeId());
+        if (own == null) {
+            require(Setting.LISTEN);
+        }
+        return own != null && value(Setting.LISTEN).isEmpty() ? settings.listeningAt(own.toString()) : settings;
+    }
+
+    private void require(Setting setting) {
+        if (value(setting).isEmpty()) {
+            throw new IllegalArgumentException(setting.flag() + " is missing: set it, or " + setting.variable());
+        }
+    }
+
+    private Optional<String> value(Setting setting) {
+        return values.peek(setting).map(Given::value);
+    }
+
+    /**
+     * Returns the optional addresses, the client authentication and the limits.
+     *
+     * @throws IllegalArgumentException if a value is wrong; the message says where it came from
+     */
+    NetOptions options() {
+        return applyTo(NetOptions.DEFAULT);
+    }
+
+    /**
+     * Returns the settings with the values of the flags.
+     *
+     * @throws IllegalArgumentException if a flag is refused
+     */
+    NetSettings applyTo(NetSettings base) {
+        var settings = new Overlay<>(base, DEFAULTS);
+        settings.apply(Setting.NODE, Kind.IDENTITY, NetSettings::nodeId, (unnamed, id) -> NetSettings.of(id));
+        settings.apply(Setting.LISTEN, Kind.IDENTITY, NetSettings::listen, NetSettings::listeningAt);
+        settings.apply(Setting.PEERS, Kind.IDENTITY, NetSettings::peers, NetSettings::withPeers);
+        settings.apply(Setting.CLUSTER, Kind.IDENTITY, NetSettings::cluster, NetSettings::inCluster);
+        settings.apply(
+                Setting.DATA_DIR, Kind.OPTION, it -> absolute(it.folder()), (it, folder) -> it.dataIn(Path.of(folder)));
+        settings.apply(Setting.HTTP, Kind.IDENTITY, NetSettings::http, NetSettings::httpAt);
+        settings.apply(Setting.INSECURE, Kind.SECURITY, NetSettings::isInsecure, SettingsParser::withInsecure);
+        settings.apply(
+                Setting.STOP_TIMEOUT,
+                Kind.OPTION,
+                NetSettings::stopTimeout,
+                (it, time) -> it.stoppingWithin(Values.duration("the value", time)));
+        var secured = withTls(settings.result);
+        TLS.forEach(values::markRead);
+        values.report(Setting.TLS_CERT, absolute(secured.tls().map(Tls::certificate)), Optional.empty());
+        values.report(Setting.TLS_KEY, absolute(secured.tls().map(Tls::key)), Optional.empty());
+        values.report(Setting.TLS_CA, absolute(secured.tls().map(Tls::authorities)), Optional.empty());
+        return secured.replacingArguments(config.serviceArguments());
+    }
+
+    /**
+     * Returns the options with the values of the flags.
+     *
+     * @throws IllegalArgumentException if a flag is refused
+     */
+    NetOptions applyTo(NetOptions base) {
+        var options = new Overlay<>(base, NetOptions.DEFAULT);
+        options.apply(Setting.ADVERTISE, Kind.IDENTITY, NetOptions::advertise, NetOptions::withAdvertise);
+        options.apply(
+                Setting.STALL_TIMEOUT,
+                Kind.OPTION,
+                NetOptions::stallTimeout,
+                (it, time) -> it.withStallTimeout(Values.duration("the value", time)));
+        options.apply(Setting.PROBES, Kind.IDENTITY, NetOptions::probes, NetOptions::withProbes);
+        options.apply(
+                Setting.AUTH_TOKENS,
+                Kind.SECURITY,
+                it -> absolute(it.authTokens()),
+                (it, file) -> it.withAuthTokens(Path.of(file)));
+        options.apply(
+                Setting.AUTH_CLIENTS,
+                Kind.SECURITY,
+                it -> absolute(it.authClients()),
+                (it, file) -> it.withAuthClients(Path.of(file)));
+        options.apply(
+                Setting.TLS_CLIENT_CA,
+                Kind.SECURITY,
+                it -> absolute(it.tlsClientCa()),
+                (it, file) -> it.withTlsClientCa(Path.of(file)));
+        options.apply(
+                Setting.MAX_CONNECTIONS,
+                Kind.OPTION,
+                NetOptions::maxConnections,
+                (it, count) -> it.withMaxConnections(Values.number(count)));
+        options.apply(
+                Setting.IDLE_TIMEOUT,
+                Kind.OPTION,
+                NetOptions::idleTimeout,
+                (it, time) -> it.withIdleTimeout(Values.duration("the value", time)));
+        base.raftSettings().forEach(values::offer);
+        return options.result;
+    }
+
+    /** Settings or options to which flags are applied one by one. */
+    private final class Overlay<T> {
+        private final T defaults;
+        private T result;
+
+        Overlay(T base, T defaults) {
+            this.result = base;
+            this.defaults = defaults;
+        }
+
+        void apply(Setting setting, Kind kind, Function<T, Object> getter, BiFunction<T, String, T> setter) {
+            value(setting).ifPresent(value -> set(setting, value, kind, getter, setter));
+            values.report(setting, getter.apply(result), getter.apply(defaults));
+        }
+
+        private void set(Setting setting, String value, Kind kind, Function<T, Object> getter, BiFunction<T, String, T> setter) {
+            T changed;
+            try {
+                changed = setter.apply(result, value);
+            } catch (IllegalArgumentException e) {
+                reject(setting, kind, String.valueOf(e.getMessage()));
+                return;
+            }
+            var own = getter.apply(result);
+            boolean mayReplace = kind != Kind.IDENTITY || config.kind() == Configuration.Kind.SERVER;
+            if (own.equals(getter.apply(changed))) {
+                values.markRead(setting);
+            } else if (!isEmbedded || (mayReplace && own.equals(getter.apply(defaults)))) {
+                values.markRead(setting);
+                result = changed;
+            } else {
+                reject(setting, kind, conflict(value, own));
+            }
+        }
+    }
+
+    private static String conflict(String value, Object own) {
+        var text = Values.format(own);
+        return "its value is " + value + ", but the program has chosen " + (text.isEmpty() ? "none" : text)
+                + ". Remove the flag, or change the program's NetSettings or NetOptions";
+    }
+
+    private void reject(Setting setting, Kind kind, String reason) {
+        var message = values.origin(setting) + ": " + reason + advice(setting.flag());
+        if (!isEmbedded || kind == Kind.SECURITY) {
+            throw new IllegalArgumentException(message);
+        }
+        warnings.accept("the host ignores " + message);
+    }
+
+    private String advice(String flags) {
+        return isEmbedded ? "; if it is the service's own flag, add --service-flags=" + flags : "";
+    }
+
+    private static Optional<Path> absolute(Optional<Path> path) {
+        return path.map(it -> it.toAbsolutePath().normalize());
+    }
+
+    private static NetSettings withInsecure(NetSettings settings, String value) {
+        boolean isInsecure = parseSwitch(value);
+        if (settings.isInsecure() && !isInsecure) {
+            throw new IllegalArgumentException(conflict(value, true));
+        }
+        return isInsecure ? settings.insecure() : settings;
+    }
+
+    private void requireSameFile(Setting setting, Path own) {
+        var given = value(setting);
+        if (given.isPresent() && !absolute(given.map(Path::of)).equals(absolute(Optional.of(own)))) {
+            reject(setting, Kind.SECURITY, conflict(given.get(), own));
+        }
+    }
+
+    private NetSettings withTls(NetSettings settings) {
+        if (settings.tls().isPresent()) {
+            var own = settings.tls().get();
+            requireSameFile(Setting.TLS_CERT, own.certificate());
+            requireSameFile(Setting.TLS_KEY, own.key());
+            requireSameFile(Setting.TLS_CA, own.authorities());
+            return settings;
+        }
+        var missing = TLS.stream().filter(setting -> value(setting).isEmpty()).toList();
+        if (missing.equals(TLS)) {
+            return settings;
+        }
+        if (!missing.isEmpty()) {
+            throw new IllegalArgumentException("--tls-cert, --tls-key and --tls-ca must be given together: add "
+                    + flags(missing, " and ") + advice(flags(TLS, ",")));
+        }
+        var files = TLS.stream()
+                .map(setting -> Path.of(value(setting).orElseThrow()))
+                .toList();
+        return settings.securedBy(new Tls(files.get(0), files.get(1), files.get(2)));
+    }
+
+    private static boolean parseSwitch(String value) {
+        return switch (value.toLowerCase(Locale.ROOT)) {
+            case "false" -> false;
+            case "true" -> true;
+            default -> throw new IllegalArgumentException("the value must be true or false, but was \"" + value + "\"");
+        };
+    }
+
+    private static String flags(List<Setting> settings, String separator) {
+        return settings.stream().map(Setting::flag).collect(Collectors.joining(separator));
+    }
+}

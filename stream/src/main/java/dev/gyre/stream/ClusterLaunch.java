@@ -1,0 +1,129 @@
+package dev.gyre.stream;
+
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.config.Setting;
+import dev.gyre.core.config.SettingValues;
+import dev.gyre.core.host.NetworkHost;
+import dev.gyre.raft.RaftGroups;
+import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.node.Deployment;
+import dev.gyre.stream.node.JobFlags;
+import dev.gyre.stream.node.JobMessage;
+import dev.gyre.stream.node.JobNode;
+import dev.gyre.stream.node.JobNodeSettings;
+import dev.gyre.stream.node.MembershipAdminService;
+import dev.gyre.stream.snapshot.ReplicatedSnapshots;
+import dev.gyre.stream.snapshot.SnapshotStores;
+import dev.gyre.stream.transport.TransportMode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.LoggerFactory;
+
+/** A job together with the settings with which one node of a cluster runs it. */
+final class ClusterLaunch {
+    private final Job job;
+    private final JobSettings.Fields settings;
+    private final JobOverrides overrides;
+
+    ClusterLaunch(Job job, JobSettings settings, JobOverrides overrides) {
+        this.settings = overrides.forCluster(settings).fields;
+        var placed = overrides.place(job, settings);
+        // The host gives a training run no variables, but it has to load the classes of the real storage.
+        this.job = isTraining() ? JobOverrides.ofStateVariable().place(placed, JobSettings.DEFAULTS) : placed;
+        this.overrides = overrides;
+    }
+
+    /** Returns the launch of a job in a node that has these arguments, and its own storage. */
+    static ClusterLaunch embedded(Job job, JobSettings settings, List<String> arguments) {
+        settings.fields.dataDir.ifPresent(folder -> LoggerFactory.getLogger(ClusterJob.class)
+                .warn("job \"{}\" is embedded, so it uses the storage of its node and not {}: give the folder to the node", job.name(), folder));
+        return new ClusterLaunch(job, settings, new JobOverrides(SettingValues.of(arguments)));
+    }
+
+    static ClusterLaunch embedded(Job job, ClusterJob.Settings settings, List<String> arguments) {
+        return new ClusterLaunch(job, settings.forJob(job), new JobOverrides(SettingValues.of(arguments), false));
+    }
+
+    Job job() {
+        return job;
+    }
+
+    /** Returns whether the operator has named a savepoint. */
+    boolean overridesSavepoint() {
+        return overrides.has(Setting.JOB_SAVEPOINT);
+    }
+
+    /** Adds the job to a node as its only one. */
+    JobNode embedNode(NodeContext<?, ?> node, RaftGroups<?> groups, MembershipAdminService membership) {
+        return node.embed(JobMessage.class, (NodeContext<JobMessage, JobNode.Signal> own) -> createNode(own, groups, membership, ""));
+    }
+
+    /** @param groupSuffix distinguishes the job's Raft groups from those of the node's other jobs */
+    JobNode createNode(
+            NodeContext<JobMessage, JobNode.Signal> node, RaftGroups<?> groups, MembershipAdminService membership, String groupSuffix) {
+        job.checkInitialValues();
+        job.warnOfSnapshotsInMemory(Optional.empty());
+        var nodeSettings = new JobNodeSettings(
+                job.plan(),
+                job.types(),
+                control(),
+                settings.timing,
+                true,
+                settings.voters,
+                stores(groupSuffix),
+                () -> {},
+                new JobNodeSettings.Watcher() {},
+                TransportMode.OverLinks.asBytes(settings.links, job.plan(), job.types()),
+                JobNodeSettings.PORTION_BYTES,
+                Deployment.CLUSTER,
+                settings.restarts);
+        var flags = new JobFlags(overrides.isJoining(), settings.founders, settings.version, settings.drainTimeout);
+        report(nodeSettings, flags);
+        var otherGroups = groups.names();
+        var jobNode = new JobNode(node, nodeSettings, groups, JobNode.GROUP + groupSuffix, flags)
+                .autoscaled(job.autoscaler())
+                .startingFrom(job.readableSavepoint())
+                .withoutSavepoint(job.missingSavepoint());
+        var ownGroups = groups.names().stream().filter(group -> !otherGroups.contains(group)).toList();
+        membership.manage(jobNode, ownGroups, settings.voters);
+        return jobNode;
+    }
+
+    private void report(JobNodeSettings node, JobFlags flags) {
+        overrides.report(job, node);
+        var values = overrides.values();
+        var defaults = JobSettings.DEFAULTS.fields;
+        values.report(Setting.JOB_HEARTBEAT_TIMEOUT, node.control().heartbeatTimeout(), defaults.heartbeatTimeout);
+        values.report(Setting.JOB_VOTERS, node.controllers(), defaults.voters);
+        values.report(Setting.JOB_VERSION, flags.version(), defaults.version);
+        values.report(Setting.DRAIN_TIMEOUT, flags.drainTimeout(), defaults.drainTimeout);
+        values.report(Setting.FOUNDERS, flags.founders(), defaults.founders);
+        values.report(Setting.JOIN, flags.isJoining(), false);
+    }
+
+    private SnapshotStores stores(String groupSuffix) {
+        var replicated = ReplicatedSnapshots.stores(settings.replicatedSnapshots, "snapshots" + groupSuffix);
+        return job.snapshotLocation()
+                .filter(location -> !isTraining())
+                .map(location -> replicated.movedTo(location, job.name()))
+                .orElse(replicated);
+    }
+
+    private ControlSettings control() {
+        return new ControlSettings(
+                settings.workers,
+                settings.heartbeatTimeout,
+                settings.heartbeatTimeout.dividedBy(4),
+                Optional.of(settings.snapshotInterval.orElse(JobSettings.SNAPSHOT_INTERVAL)),
+                Duration.ofSeconds(30),
+                Duration.ofSeconds(30),
+                Duration.ofMillis(250),
+                1); // recovery uses only the last snapshot, and older ones would take memory at every node
+    }
+
+    /** Returns whether this process is a training run, which must not take over the snapshots of a real job. */
+    private static boolean isTraining() {
+        return System.getProperty(NetworkHost.TRAINING_PROPERTY) != null;
+    }
+}
