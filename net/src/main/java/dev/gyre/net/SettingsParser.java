@@ -121,6 +121,9 @@ final class SettingsParser {
                 Kind.OPTION,
                 NetSettings::stopTimeout,
                 (it, time) -> it.stoppingWithin(Values.duration("the value", time)));
+        if (value(Setting.LISTEN).isEmpty() && base.listen().equals(base.peers().get(base.nodeId())) && value(Setting.PEERS).isPresent()) {
+            values.attribute(Setting.LISTEN, "follows " + Setting.PEERS.key());
+        }
         var secured = withTls(settings.result);
         TLS.forEach(values::markRead);
         values.report(Setting.TLS_CERT, absolute(secured.tls().map(Tls::certificate)), Optional.empty());

@@ -65,7 +65,7 @@ class SettingsParserTest {
                 "--node n0 --listen localhost:70000                | --listen: a port must be between 0 and 65535, but was 70000",
                 "--node n0 --listen localhost:1 --peers n1         | --peers: the peers must have the form n0=host:port",
                 "--node n0 --listen localhost:1 --peers n1=a:1,n1=b:1 | --peers: n1 is listed twice",
-                "--node n0 --listen localhost:1 --stop-timeout 5s  | --stop-timeout: the value must be a whole number of seconds",
+                "--node n0 --listen localhost:1 --stop-timeout 5x  | --stop-timeout: the value must be a duration",
                 "--node n0 --listen localhost:1 --node n1          | --node is given twice",
                 "--node n0 --listen                                | --listen needs a value"
             })

@@ -12,8 +12,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the flags of a server that is started as in the tutorial on replicas. */
 class TutorialFlagsTest {
@@ -21,6 +24,12 @@ class TutorialFlagsTest {
 
     @TempDir
     private Path folder = Path.of("");
+
+    /** The tutorial of 0.3.0, and the present one. */
+    enum Edition {
+        RELEASED,
+        CURRENT
+    }
 
     record Add(long amount) {}
 
@@ -33,22 +42,25 @@ class TutorialFlagsTest {
         }
     }
 
-    private Replica<Add, Long, Counter> start(String... args) throws IOException {
+    private Replica<Add, Long, Counter> start(Edition edition, String... args) throws IOException {
+        if (edition == Edition.RELEASED) {
+            var settings = NetSettings.of(args[0]).withPeers(args[1]).dataIn(folder).withArguments(List.of(args));
+            return Replica.start(settings, Counter.class, Counter::new);
+        }
         assertThat(Files.readString(Checkout.root().resolve("docs/guide/tutorial-replica.md")))
-                .as("the lines that this method repeats")
-                .contains(
-                        "NetSettings.of(args[0]).withPeers(args[1]).dataIn(Path.of(\"counter\")).withArguments(List.of(args));",
-                        "Replica.start(settings, Counter.class, Counter::new)");
-        var settings = NetSettings.of(args[0]).withPeers(args[1]).dataIn(folder).withArguments(List.of(args));
-        return Replica.start(settings, Counter.class, Counter::new);
+                .as("the call that this method repeats")
+                .contains("Replica.start(NetSettings.fromCommandLine(args), Counter.class, Counter::new)");
+        var all = Stream.concat(Stream.of("--data-dir=" + folder, "--node=" + args[0], "--peers"), Stream.of(args).skip(1));
+        return Replica.start(NetSettings.fromCommandLine(all.toArray(String[]::new)), Counter.class, Counter::new);
     }
 
-    @Test
-    void serverWithAuthTokensServesOnlyClientsWithAToken() throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void serverWithAuthTokensServesOnlyClientsWithAToken(Edition edition) throws IOException {
         var tokens = Files.writeString(folder.resolve("tokens"), "writer write " + TOKEN + "\n");
         var cluster = Cluster.at(NetCluster.freeAddress().toString());
         var spec = ReplicaSpec.of(Counter.class, Counter::new);
-        try (var server = start("n0", "n0=" + cluster.addresses(), "--auth-tokens", tokens.toString());
+        try (var server = start(edition, "n0", "n0=" + cluster.addresses(), "--auth-tokens", tokens.toString());
                 var stranger = ReplicaClient.connect(cluster, spec);
                 var writer =
                         ReplicaClient.connect(cluster.withCredentials(ClientCredentials.NONE.withToken(TOKEN)), spec)) {
@@ -58,10 +70,11 @@ class TutorialFlagsTest {
         }
     }
 
-    @Test
-    void serverWarnsOnlyAboutFlagsThatAReplicaDoesNotRead() throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void serverWarnsOnlyAboutFlagsThatAReplicaDoesNotRead(Edition edition) throws IOException {
         try (var log = new CapturedLog()) {
-            start(
+            start(edition,
                             "n0",
                             "n0=" + NetCluster.freeAddress(),
                             "--cluster-state=existing",

@@ -55,7 +55,7 @@ import java.util.stream.Stream;
  *
  * <pre>{@code
  * ServiceFactory<Msg, Void> factory = node -> {
- *     ClusterJob.embed(node, RaftGroups.embed(node), job, ClusterJob.Settings.workers(3));
+ *     ClusterJob.embed(node, RaftGroups.embed(node), job, JobSettings.workers(3));
  *     return (event, network) -> {};
  * };
  * }</pre>
@@ -366,7 +366,7 @@ public final class ClusterJob {
         Node.run(
                 JobControl.class,
                 (NodeContext<JobControl, Void> node) -> {
-                    folder.ifPresent(any -> SettingValues.of(node.arguments()).attributeToProgram(Setting.DATA_DIR));
+                    folder.ifPresent(any -> SettingValues.of(node.arguments()).attribute(Setting.DATA_DIR, "program"));
                     return console(node, job, built -> settings, records);
                 },
                 words.toArray(String[]::new));

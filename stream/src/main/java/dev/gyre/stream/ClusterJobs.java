@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
  *
  * <pre>{@code
  * var jobs = ClusterJobs.embed(node, RaftGroups.embed(node));
- * jobs.add(orders, ClusterJob.Settings.workers(3));
- * jobs.add(refunds, ClusterJob.Settings.workers(1));
+ * jobs.add(orders, JobSettings.workers(3));
+ * jobs.add(refunds, JobSettings.workers(1));
  * }</pre>
  *
  * <p>An HTTP request names the job with the parameter {@code job}. A message is wrapped, in {@code for_job} if it is {@code asked} or {@code job_savepoint},

@@ -94,12 +94,12 @@ final class ClusterLaunch {
         overrides.report(job, node);
         var values = overrides.values();
         var defaults = JobSettings.DEFAULTS.fields;
-        values.report(Setting.JOB_HEARTBEAT_TIMEOUT, node.control().heartbeatTimeout(), defaults.heartbeatTimeout);
-        values.report(Setting.JOB_VOTERS, node.controllers(), defaults.voters);
-        values.report(Setting.JOB_VERSION, flags.version(), defaults.version);
-        values.report(Setting.DRAIN_TIMEOUT, flags.drainTimeout(), defaults.drainTimeout);
-        values.report(Setting.FOUNDERS, flags.founders(), defaults.founders);
-        values.report(Setting.JOIN, flags.isJoining(), false);
+        values.report(Setting.JOB_HEARTBEAT_TIMEOUT, job.name(), node.control().heartbeatTimeout(), defaults.heartbeatTimeout);
+        values.report(Setting.JOB_VOTERS, job.name(), node.controllers(), defaults.voters);
+        values.report(Setting.JOB_VERSION, job.name(), flags.version(), defaults.version);
+        values.report(Setting.DRAIN_TIMEOUT, job.name(), flags.drainTimeout(), defaults.drainTimeout);
+        values.report(Setting.FOUNDERS, job.name(), flags.founders(), defaults.founders);
+        values.report(Setting.JOIN, job.name(), flags.isJoining(), false);
     }
 
     private SnapshotStores stores(String groupSuffix) {

@@ -10,7 +10,7 @@ import java.util.Optional;
  * any exception that user code threw.
  *
  * <pre>{@code
- * try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).restarts(0))) {
+ * try (var running = LocalJob.start(job, JobSettings.workers(1).withRestarts(0))) {
  *     running.await();
  * } catch (JobException e) {
  *     problems.add(e.operator() + " failed on " + e.record().orElse("no record"));

@@ -120,11 +120,11 @@ record JobOverrides(SettingValues values, boolean readsVariables) {
         var none = Optional.empty();
         var interval = node.control().snapshotInterval().map(Values::format).orElse("none");
         var usual = node.control().snapshotInterval().isEmpty() ? interval : Values.format(JobSettings.SNAPSHOT_INTERVAL);
-        values.report(Setting.JOB_WORKERS, node.control().workersToBegin(), none);
-        values.report(Setting.JOB_SNAPSHOTS, job.snapshotLocation(), none);
-        values.report(Setting.JOB_SNAPSHOT_INTERVAL, interval, usual);
-        values.report(Setting.JOB_SAVEPOINT, job.savepointLocation(), none);
-        values.report(Setting.JOB_STATE, job.stateStorage(), StateStorage.heap());
-        values.report(Setting.JOB_RESTARTS, node.restarts(), JobNodeSettings.RESTARTS);
+        values.report(Setting.JOB_WORKERS, job.name(), node.control().workersToBegin(), none);
+        values.report(Setting.JOB_SNAPSHOTS, job.name(), job.snapshotLocation(), none);
+        values.report(Setting.JOB_SNAPSHOT_INTERVAL, job.name(), interval, usual);
+        values.report(Setting.JOB_SAVEPOINT, job.name(), job.savepointLocation(), none);
+        values.report(Setting.JOB_STATE, job.name(), job.stateStorage(), StateStorage.heap());
+        values.report(Setting.JOB_RESTARTS, job.name(), node.restarts(), JobNodeSettings.RESTARTS);
     }
 }

@@ -16,7 +16,7 @@
  * }</pre>
  *
  * <pre>{@code
- * try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+ * try (var running = LocalJob.start(job, JobSettings.workers(2))) {
  *     running.await();
  * }
  * }</pre>

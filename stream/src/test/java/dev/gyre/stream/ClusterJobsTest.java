@@ -51,8 +51,8 @@ class ClusterJobsTest {
 
     private void embedBoth(NodeContext<?, ?> node) {
         var jobs = ClusterJobs.embed(node, RaftGroups.embed(node));
-        jobs.add(orders, ClusterJob.Settings.workers(3));
-        jobs.add(refunds, ClusterJob.Settings.workers(1));
+        jobs.add(orders, JobSettings.workers(3));
+        jobs.add(refunds, JobSettings.workers(1));
     }
 
     @Test
@@ -84,7 +84,7 @@ class ClusterJobsTest {
     @Test
     void singleJobKeepsItsStateWhenOthersAreAdded() throws IOException {
         var hasBoth = new AtomicBoolean();
-        var settings = ClusterJob.Settings.workers(3);
+        var settings = JobSettings.workers(3);
         play(
                 node -> {
                     if (hasBoth.get()) {
@@ -108,8 +108,8 @@ class ClusterJobsTest {
     void secondEmbeddedJobIsRefusedWithAdvice() {
         Consumer<NodeContext<?, ?>> twice = node -> {
             var groups = RaftGroups.embed(node);
-            ClusterJob.embed(node, groups, orders, ClusterJob.Settings.workers(1));
-            ClusterJob.embed(node, groups, refunds, ClusterJob.Settings.workers(1));
+            ClusterJob.embed(node, groups, orders, JobSettings.workers(1));
+            ClusterJob.embed(node, groups, refunds, JobSettings.workers(1));
         };
 
         assertThatThrownBy(() -> play(twice, run -> {})).hasStackTraceContaining("call ClusterJobs.embed once");

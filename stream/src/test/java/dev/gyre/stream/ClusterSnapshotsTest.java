@@ -128,7 +128,7 @@ class ClusterSnapshotsTest {
             assertThat(status.findings())
                     .singleElement()
                     .asString()
-                    .contains("the limit of 60000", "ClusterJob.Settings.snapshotsIn");
+                    .contains("the limit of 60000", "JobSettings.withSnapshots");
         }
     }
 

@@ -69,14 +69,14 @@ class DataflowExamplesTest {
             flow.types(Order.class, Payment.class);
             pipeline.apply(flow).sink("results", Sinks.collecting(results));
         });
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(workers))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(workers))) {
             running.await();
         }
         return results;
     }
 
     private static void run(Job job) throws InterruptedException {
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(2))) {
             running.await();
         }
     }
@@ -159,7 +159,7 @@ class DataflowExamplesTest {
                         .fold("old total", 0L, (total, order) -> total + order.cents())
                         .values()
                         .discard());
-        try (var running = LocalJob.start(before, LocalJob.Settings.workers(1))) {
+        try (var running = LocalJob.start(before, JobSettings.workers(1))) {
             running.savepoint(savepoint).get();
         }
 

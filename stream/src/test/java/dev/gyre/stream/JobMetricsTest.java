@@ -238,6 +238,6 @@ class JobMetricsTest {
 
         assertThatThrownBy(() -> LocalJob.start(job, LocalJob.Settings.workers(2)))
                 .hasMessageEndingWith(
-                        "is autoscaled up to 4 workers, but its settings allow only 2: add upTo(4) to the settings");
+                        "is autoscaled up to 4 workers, but its settings allow only 2: add withMaxWorkers(4) to the JobSettings, or upTo(4) to the LocalJob.Settings");
     }
 }

@@ -119,7 +119,7 @@ class ProcessExamplesTest {
                     .keyBy("customer", Order::customer);
             example.apply(orders, flow).sink("results", Sinks.collecting(results));
         });
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(2))) {
             running.await();
         }
         return results;

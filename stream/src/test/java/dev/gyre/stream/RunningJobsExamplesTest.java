@@ -86,10 +86,7 @@ class RunningJobsExamplesTest {
     void durableJobRunsToItsEnd() throws Exception {
         var job = counting(Sources.range(0, 300));
 
-        var settings = LocalJob.Settings.workers(2)
-                .upTo(4)
-                .snapshotEvery(Duration.ofSeconds(1))
-                .durableIn(folder);
+        var settings = JobSettings.workers(2).withMaxWorkers(4).withDataDir(folder);
         try (var running = LocalJob.start(job, settings)) {
             running.await();
         }
@@ -101,7 +98,7 @@ class RunningJobsExamplesTest {
     @Test
     void runningJobIsRescaledAndReportsItsStatus() throws Exception {
         var job = counting(new SlowNumbers(Duration.ofSeconds(1)));
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2).upTo(4))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(2).withMaxWorkers(4))) {
             Answer answer = running.rescale(4).join();
             if (answer instanceof Answer.Refused refused) {
                 System.err.println("not rescaled: " + refused.reason());
@@ -122,12 +119,12 @@ class RunningJobsExamplesTest {
     void jobStartsFromASavepoint() throws Exception {
         var savepoint = folder.resolve("savepoint");
         var endless = counting(new SlowNumbers(Duration.ofSeconds(1)));
-        try (var running = LocalJob.start(endless, LocalJob.Settings.workers(2))) {
+        try (var running = LocalJob.start(endless, JobSettings.workers(2))) {
             running.savepoint(savepoint).join();
         }
 
         var job = counting(new SlowNumbers(Duration.ofNanos(1)));
-        try (var copy = LocalJob.start(job.startingFrom(savepoint), LocalJob.Settings.workers(4))) {
+        try (var copy = LocalJob.start(job, JobSettings.workers(4).withSavepoint(savepoint))) {
             copy.await();
         }
 
@@ -143,7 +140,7 @@ class RunningJobsExamplesTest {
                         .sink("numbers", Sinks.forEach(number -> {})));
         var problems = new ArrayList<String>();
 
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).restarts(0))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(1).withRestarts(0))) {
             running.await();
         } catch (JobException e) {
             problems.add(e.operator() + " failed on " + e.record().orElse("no record"));
@@ -157,7 +154,7 @@ class RunningJobsExamplesTest {
         var job = counting(Sources.range(0, 300));
         int port = 0;
 
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).upTo(4));
+        try (var running = LocalJob.start(job, JobSettings.workers(1).withMaxWorkers(4));
                 var server = JobServer.start(running, port)) {
             System.out.println("job status at " + server.uri().resolve("/status"));
             running.awaitComplete();
@@ -182,7 +179,7 @@ class RunningJobsExamplesTest {
         long seed = 1;
 
         ServiceFactory<Msg, Void> factory = node -> {
-            ClusterJob.embed(node, RaftGroups.embed(node), job, ClusterJob.Settings.workers(3));
+            ClusterJob.embed(node, RaftGroups.embed(node), job, JobSettings.workers(3));
             return (event, network) -> {};
         };
         Simulation.of(Msg.class, factory)
@@ -205,7 +202,7 @@ class RunningJobsExamplesTest {
         private Main() {}
 
         public static void main(String[] arguments) {
-            ClusterJob.run(node -> job, ClusterJob.Settings.workers(3), () -> 0, arguments);
+            ClusterJob.run(job, JobSettings.workers(3), arguments);
         }
     }
 }

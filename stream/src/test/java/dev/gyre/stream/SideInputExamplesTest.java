@@ -66,7 +66,7 @@ class SideInputExamplesTest {
     }
 
     private static LocalJob run(Job job) throws InterruptedException {
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2).restarts(0))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(2).withRestarts(0))) {
             running.await();
             return running;
         }
@@ -130,7 +130,7 @@ class SideInputExamplesTest {
             throws InterruptedException {
         var calls = new LinkedBlockingQueue<Call>();
         var job = invoicingWithoutTimeout(calls);
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2).durableIn(folder))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(2).withDataDir(folder))) {
             assertThat(List.of(calls.take(), calls.take(), calls.take()))
                     .extracting(Call::order)
                     .isEqualTo(ORDERS);
@@ -143,7 +143,7 @@ class SideInputExamplesTest {
                     .asString()
                     .contains("invoices", "order");
         }
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(3).durableIn(folder))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(3).withDataDir(folder))) {
             running.resume().join();
             for (var call : List.of(calls.take(), calls.take(), calls.take()).reversed()) {
                 call.answer.complete(new Invoice(call.order.id, call.order.cents));
@@ -221,7 +221,7 @@ class SideInputExamplesTest {
     @Test
     void programWithoutTheBroadcastIsRefusedByItsName(@TempDir Path folder) throws InterruptedException {
         try (var running =
-                LocalJob.start(alerting(LIMITS), LocalJob.Settings.workers(2).durableIn(folder))) {
+                LocalJob.start(alerting(LIMITS), JobSettings.workers(2).withDataDir(folder))) {
             running.await();
 
             assertThat(running.check(alerting(LIMITS)).isCompatible()).isTrue();
@@ -266,7 +266,7 @@ class SideInputExamplesTest {
                     })
                     .values();
         });
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(2))) {
             seen.await();
             assertThat(running.failure()).isEmpty();
         }

@@ -81,7 +81,7 @@ class TablesExamplesTest {
             flow.types(Customer.class, Order.class, Payment.class, Score.class);
             definition.apply(flow).map(String::valueOf).sink("output", Sinks.collecting(output));
         });
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(1))) {
             running.awaitComplete();
         }
         return output;

@@ -30,7 +30,7 @@ class TimestampsExamplesTest {
                 "orders",
                 flow -> example.apply(flow.source("orders", Sources.of(FIRST, FUTURE, EARLIER)))
                         .sink("passed", Sinks.collecting(passed)));
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(1))) {
             running.await();
         }
         return passed;

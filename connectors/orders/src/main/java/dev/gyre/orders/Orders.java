@@ -4,6 +4,7 @@ import dev.gyre.core.host.Flags;
 import dev.gyre.jdbc.testing.PostgresServer;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.http.JobServer;
 import java.io.IOException;
@@ -114,7 +115,7 @@ public final class Orders {
     private static void runHere(Job job, int port, Connection tables)
             throws IOException, SQLException, InterruptedException {
         try (var running =
-                        LocalJob.start(job, LocalJob.Settings.workers(2).upTo(4).snapshotEvery(SNAPSHOT_EVERY));
+                        LocalJob.start(job, JobSettings.workers(2).withMaxWorkers(4).withSnapshotInterval(SNAPSHOT_EVERY));
                 var page = JobServer.start(running, port)) {
             System.out.println(
                     "the job:    " + page.uri() + "/ in a browser, or maelstrom-bin/job status --at " + page.uri());

@@ -1,6 +1,7 @@
 package dev.gyre.pipelines;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.Answer;
 import java.io.BufferedReader;
@@ -23,10 +24,7 @@ final class Pipelines {
     static LocalJob start(Job job, Path folder) throws InterruptedException {
         return LocalJob.start(
                 job,
-                LocalJob.Settings.workers(2)
-                        .upTo(3)
-                        .snapshotEvery(Duration.ofSeconds(1))
-                        .durableIn(folder));
+                JobSettings.workers(2).withMaxWorkers(3).withDataDir(folder));
     }
 
     public static void main(String[] arguments) throws Exception {

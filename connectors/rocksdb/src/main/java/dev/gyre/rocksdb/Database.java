@@ -103,7 +103,7 @@ final class Database implements AutoCloseable {
             throw new StorageException(
                     StorageException.Kind.FAILED,
                     "state cannot be kept in " + parent + ": " + e + ". Name a writable directory on a local disk, with"
-                            + " StateStorage.in or GYRE_STATE",
+                            + " StateStorage.in or --job-state",
                     e);
         }
     }
@@ -386,7 +386,7 @@ final class Database implements AutoCloseable {
                         StorageException.Kind.FULL,
                         "the disk of " + directory.path() + " is full: " + cause.getMessage() + ". State on disk needs"
                                 + " up to four times its size; free some space, or name another directory with"
-                                + " StateStorage.in or GYRE_STATE",
+                                + " StateStorage.in or --job-state",
                         cause)
                 : new StorageException(
                         StorageException.Kind.FAILED,

@@ -47,7 +47,7 @@ class WorkingDirectoryTest {
 
         assertThatThrownBy(() -> Database.newDirectory(file))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContainingAll("state cannot be kept in " + file, "GYRE_STATE");
+                .hasMessageContainingAll("state cannot be kept in " + file, "--job-state");
         assertThat(file).hasContent("mine");
     }
 }

@@ -1,9 +1,11 @@
 package dev.gyre.core.config;
 
 import dev.gyre.core.config.Given.Source;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +23,8 @@ public final class SettingValues {
     private final Map<Setting, Given> given = new EnumMap<>(Setting.class);
     private final Set<Setting> read = EnumSet.noneOf(Setting.class);
 
-    /** The groups or jobs of a node may have different values. */
-    private final Map<Setting, Set<Effective>> effective = new EnumMap<>(Setting.class);
+    /** The groups or jobs of a node may have different values. Each is mapped to the first that has it. */
+    private final Map<Setting, Map<Effective, String>> effective = new EnumMap<>(Setting.class);
 
     SettingValues(Map<Setting, Given> given) {
         this.given.putAll(given);
@@ -109,23 +111,27 @@ public final class SettingValues {
      * @param value anything that {@link Values#format} accepts; an empty optional stands for the declared default
      */
     public void report(Setting setting, Object value, Object defaultValue) {
-        add(setting, value, value.equals(defaultValue) ? "default" : "program");
+        report(setting, "", value, defaultValue);
+    }
+
+    /** Records the value that is in effect for one of the node's groups or jobs, which {@code subject} names. */
+    public void report(Setting setting, String subject, Object value, Object defaultValue) {
+        add(setting, subject, value, value.equals(defaultValue) ? "default" : "program");
     }
 
     /** Records a value that follows from another setting, unless it has been given itself. */
-    public void reportDerived(Setting setting, Object value, Setting cause) {
-        add(setting, value, "follows " + cause.key());
+    public void reportDerived(Setting setting, String subject, Object value, Setting cause) {
+        add(setting, subject, value, "follows " + cause.key());
     }
 
-    /** Attributes a setting to the program, which has added its flag to the command line. */
-    public synchronized void attributeToProgram(Setting setting) {
-        var reported = effective.getOrDefault(setting, new LinkedHashSet<>());
-        var values = reported.stream().map(each -> new Effective(each.value(), "program")).toList();
-        reported.clear();
-        reported.addAll(values);
+    /** Corrects the origin of a reported value, which has reached its reader by a detour. */
+    public synchronized void attribute(Setting setting, String origin) {
+        var corrected = new LinkedHashMap<Effective, String>();
+        effective.getOrDefault(setting, Map.of()).forEach((each, subject) -> corrected.put(new Effective(each.value(), origin), subject));
+        effective.put(setting, corrected);
     }
 
-    private synchronized void add(Setting setting, Object value, String originUnlessGiven) {
+    private synchronized void add(Setting setting, String subject, Object value, String originUnlessGiven) {
         var origin = peek(setting)
                 .filter(any -> isRead(setting))
                 .map(own -> switch (own.source()) {
@@ -135,8 +141,8 @@ public final class SettingValues {
                     case PROGRAM -> "program";
                 })
                 .orElse(originUnlessGiven);
-        var text = Values.format(value);
-        effective.computeIfAbsent(setting, absent -> new LinkedHashSet<>()).add(new Effective(text.isEmpty() ? setting.defaultText() : text, origin));
+        var text = setting.form() == Form.SECONDS && value instanceof Duration time && time.getNano() == 0 ? Long.toString(time.toSeconds()) : Values.format(value);
+        effective.computeIfAbsent(setting, absent -> new LinkedHashMap<>()).putIfAbsent(new Effective(text.isEmpty() ? setting.defaultText() : text, origin), subject);
     }
 
     /**
@@ -145,8 +151,8 @@ public final class SettingValues {
      */
     synchronized List<String> describe() {
         var lines = new ArrayList<String>();
-        effective.forEach((setting, values) -> values.forEach(each -> lines.add(Values.printable(
-                "  %-21s = %-32s # %s".formatted(setting.key(), each.value(), each.origin())))));
+        effective.forEach((setting, values) -> values.forEach((each, subject) -> lines.add(Values.printable(
+                "  %-21s = %-32s # %s%s".formatted(setting.key(), each.value(), each.origin(), values.size() == 1 || subject.isEmpty() ? "" : ", for " + subject)))));
         return lines;
     }
 }

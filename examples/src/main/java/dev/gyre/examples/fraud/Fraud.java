@@ -1,6 +1,7 @@
 package dev.gyre.examples.fraud;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.BroadcastFunction;
 import dev.gyre.stream.api.ProcessContext;
@@ -50,7 +51,7 @@ public final class Fraud implements BroadcastFunction<String, Fraud.Payment, Str
     public static void main(String[] args) throws InterruptedException {
         var rules = List.of(new Rule(0, "probe", 100, 50_000), new Rule(25, "probe", 100, 20_000));
         var payments = List.of(new Payment(10, "ann", 50), new Payment(30, "ann", 30_000));
-        try (var running = LocalJob.start(job(payments, rules, Sinks.stdout()), LocalJob.Settings.workers(2))) {
+        try (var running = LocalJob.start(job(payments, rules, Sinks.stdout()), JobSettings.workers(2))) {
             running.await();
         }
     }

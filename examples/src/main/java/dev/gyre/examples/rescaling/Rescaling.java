@@ -2,6 +2,7 @@ package dev.gyre.examples.rescaling;
 
 import dev.gyre.core.host.Flags;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.Sink;
@@ -161,7 +162,7 @@ public final class Rescaling {
     private static LocalJob start(Source<Long> numbers, ConcurrentMap<Long, Long> sums) throws InterruptedException {
         // Only one worker at a time emits the sums of a key, so the last sum written is the final one.
         var job = job(numbers, Sinks.forEach(entry -> sums.put(entry.key(), entry.value())));
-        return LocalJob.start(job, LocalJob.Settings.workers(1).upTo(MAX_WORKERS));
+        return LocalJob.start(job, JobSettings.workers(1).withMaxWorkers(MAX_WORKERS));
     }
 
     private static Answer answer(Future<Answer> asked) throws InterruptedException {

@@ -2,6 +2,7 @@ package dev.gyre.examples.sessions;
 
 import dev.gyre.examples.Operands;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.Sink;
@@ -74,7 +75,7 @@ public final class Sessions {
         Source<String> clicks = args.length == 1
                 ? TextFiles.in(Path.of(args[0]))
                 : new LineByLineSource(Click.sample(SAMPLE_HOURS, SAMPLE_SEED));
-        try (var running = LocalJob.start(job(clicks, Sinks.stdout(), Sinks.stdout()), LocalJob.Settings.workers(2))) {
+        try (var running = LocalJob.start(job(clicks, Sinks.stdout(), Sinks.stdout()), JobSettings.workers(2))) {
             running.await();
             running.failure().ifPresent(failure -> {
                 throw failure;

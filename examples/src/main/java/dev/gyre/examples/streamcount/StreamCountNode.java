@@ -25,6 +25,7 @@ import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
 import dev.gyre.stream.ClusterJob;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.io.LogSource;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -126,7 +127,7 @@ public final class StreamCountNode implements Service<StreamCountNode.Msg, RaftE
                 node,
                 groups,
                 flow,
-                ClusterJob.Settings.workers(Math.min(3, node.nodeIds().size())));
+                JobSettings.workers(Math.min(3, node.nodeIds().size())));
     }
 
     private void answer(Question question, Tally tally) {

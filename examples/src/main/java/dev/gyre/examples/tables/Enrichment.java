@@ -2,6 +2,7 @@ package dev.gyre.examples.tables;
 
 import dev.gyre.examples.Operands;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.Table;
 import dev.gyre.stream.api.Sink;
@@ -44,7 +45,7 @@ public final class Enrichment {
         Operands.orExit(args, 0, 0, "usage: enrichment");
         var prices = Sources.of(new Price(0, "tea", 300), new Price(5_000, "tea", 350), new Price(6_000, "jam", 400));
         var orders = Sources.of(new Order(1_000, "tea", 2), new Order(2_000, "jam", 1), new Order(7_000, "tea", 2));
-        try (var running = LocalJob.start(job(prices, orders, Sinks.stdout()), LocalJob.Settings.workers(2))) {
+        try (var running = LocalJob.start(job(prices, orders, Sinks.stdout()), JobSettings.workers(2))) {
             running.awaitComplete();
         }
     }

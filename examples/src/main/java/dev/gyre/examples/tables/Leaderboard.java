@@ -2,6 +2,7 @@ package dev.gyre.examples.tables;
 
 import dev.gyre.examples.Operands;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Sink;
@@ -46,7 +47,7 @@ public final class Leaderboard {
         Operands.orExit(args, 0, 0, "usage: leaderboard");
         var scores = LongStream.range(0, 20).mapToObj(i -> new Score(1_000 * i, "player-" + i % 5, i * i % 13 - 4));
         var job = job(Sources.of(scores.toList(), 2), Sinks.stdout());
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(2))) {
             running.awaitComplete();
         }
     }

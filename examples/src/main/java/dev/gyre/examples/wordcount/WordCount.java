@@ -2,6 +2,7 @@ package dev.gyre.examples.wordcount;
 
 import dev.gyre.examples.Operands;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.io.TextFiles;
@@ -61,9 +62,7 @@ public final class WordCount {
                 3,
                 3,
                 "usage: word-count TEXTS COUNTS STATE (the folders for input, output and snapshots)");
-        var settings = LocalJob.Settings.workers(2)
-                .snapshotEvery(Duration.ofSeconds(1))
-                .durableIn(Path.of(args[2]));
+        var settings = JobSettings.workers(2).withDataDir(Path.of(args[2]));
         try (var running = LocalJob.start(job(Path.of(args[0]), Path.of(args[1])), settings)) {
             running.await();
         }

@@ -3,6 +3,7 @@ package dev.gyre.examples.wordcount;
 import dev.gyre.core.host.Flags;
 import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.TextFiles;
 import java.io.IOException;
@@ -40,7 +41,7 @@ public final class WordCountNode {
      */
     record Options(Path input, Path output, int workers, int linesASecond) {
         static Options read(Flags flags) {
-            ClusterJob.declareFlags(flags);
+            JobSettings.declareFlags(flags);
             return new Options(
                     existing("--input", flags.path("--input")),
                     folder("--output", flags.path("--output")),
@@ -94,7 +95,7 @@ public final class WordCountNode {
                     here.add(lines);
                     return job(lines, options.output());
                 },
-                ClusterJob.Settings.workers(options.workers()),
+                JobSettings.workers(options.workers()),
                 () -> here.stream().mapToLong(RateLimitedSource::count).sum(),
                 args);
     }

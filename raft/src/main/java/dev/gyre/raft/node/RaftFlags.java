@@ -83,25 +83,25 @@ final class RaftFlags {
                 : options.settings(new RaftSettings(
                                 timing, settings.limits(), settings.compaction(), settings.leaseDrift()))
                         .proposals(new RaftOptions.Proposing(timeout, proposals.waitingMax(), proposals.isForwarded()));
-        report(result.settings().timing(), result.proposals().timeout());
+        report("the group " + result.group(), result.settings().timing(), result.proposals().timeout());
         return result;
     }
 
-    private void report(Timing timing, Duration timeout) {
-        report(Setting.RAFT_ELECTION_TIMEOUT, timing, Timing::electionTimeoutMinNanos);
-        report(Setting.RAFT_CATCH_UP_TIMEOUT, timing, Timing::catchUpTimeoutNanos);
+    private void report(String group, Timing timing, Duration timeout) {
+        report(Setting.RAFT_ELECTION_TIMEOUT, group, timing, Timing::electionTimeoutMinNanos);
+        report(Setting.RAFT_CATCH_UP_TIMEOUT, group, timing, Timing::catchUpTimeoutNanos);
         if (electionTimeout.isPresent()) {
             var interval = Duration.ofNanos(timing.heartbeatIntervalNanos());
-            values.reportDerived(Setting.RAFT_HEARTBEAT, interval, Setting.RAFT_ELECTION_TIMEOUT);
-            values.reportDerived(Setting.RAFT_REQUEST_TIMEOUT, timeout, Setting.RAFT_ELECTION_TIMEOUT);
+            values.reportDerived(Setting.RAFT_HEARTBEAT, group, interval, Setting.RAFT_ELECTION_TIMEOUT);
+            values.reportDerived(Setting.RAFT_REQUEST_TIMEOUT, group, timeout, Setting.RAFT_ELECTION_TIMEOUT);
         } else {
-            report(Setting.RAFT_HEARTBEAT, timing, Timing::heartbeatIntervalNanos);
-            values.report(Setting.RAFT_REQUEST_TIMEOUT, timeout, RaftOptions.Proposing.defaults().timeout());
+            report(Setting.RAFT_HEARTBEAT, group, timing, Timing::heartbeatIntervalNanos);
+            values.report(Setting.RAFT_REQUEST_TIMEOUT, group, timeout, RaftOptions.Proposing.defaults().timeout());
         }
     }
 
-    private void report(Setting setting, Timing timing, ToLongFunction<Timing> nanos) {
-        values.report(setting, Duration.ofNanos(nanos.applyAsLong(timing)), Duration.ofNanos(nanos.applyAsLong(Timing.defaults())));
+    private void report(Setting setting, String group, Timing timing, ToLongFunction<Timing> nanos) {
+        values.report(setting, group, Duration.ofNanos(nanos.applyAsLong(timing)), Duration.ofNanos(nanos.applyAsLong(Timing.defaults())));
     }
 
     private Timing applyTo(Timing timing) {

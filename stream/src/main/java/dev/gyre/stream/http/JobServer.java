@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * such client, and the page at {@code /} shows the job live in a browser.
  *
  * <pre>{@code
- * try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).upTo(4));
+ * try (var running = LocalJob.start(job, JobSettings.workers(1).withMaxWorkers(4));
  *         var server = JobServer.start(running, port)) {
  *     System.out.println("job status at " + server.uri().resolve("/status"));
  *     running.awaitComplete();

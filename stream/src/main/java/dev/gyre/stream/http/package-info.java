@@ -4,7 +4,7 @@
  * {@link dev.gyre.stream.http.JobClient} connects to such a server, or to a node of a cluster.
  *
  * <pre>{@code
- * try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).upTo(4));
+ * try (var running = LocalJob.start(job, JobSettings.workers(1).withMaxWorkers(4));
  *         var server = JobServer.start(running, port)) {
  *     System.out.println("job status at " + server.uri().resolve("/status"));
  *     running.awaitComplete();

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshot storage in a directory, with one file for each object. Applications select it with {@code durableIn} or
- * {@code snapshotsIn} in the settings of their job. Several processes may use a directory at the same time. On a POSIX
+ * Snapshot storage in a directory, with one file for each object. Applications select it with {@code withDataDir} or
+ * {@code withSnapshots} in the settings of their job. Several processes may use a directory at the same time. On a POSIX
  * file system, files are readable by their owner only.
  *
  * <p>An object is written to a locked temporary file named {@code .putting-<name>}, which is fsynced and renamed

@@ -108,7 +108,7 @@ final class ObjectStoreStateMachine {
                         + " would exceed the limit of " + maxBytes
                         + "; raise maxBytes of ReplicatedSnapshots.Settings to 2 to"
                         + " 3 times the size of the state, or keep"
-                        + " snapshots in a folder that all nodes share (ClusterJob.Settings.snapshotsIn)");
+                        + " snapshots in a folder that all nodes share (JobSettings.withSnapshots)");
     }
 
     private Outcome<Long> add(long put, int number, SnapshotStoreLogEntry.Piece piece) {

@@ -73,7 +73,7 @@ public final class ReplicatedSnapshots implements SnapshotStore {
 
     /**
      * The limits of a replicated snapshot store. Start from {@link #defaults}, and pass the result to
-     * {@code ClusterJob.Settings}.
+     * {@code JobSettings}.
      *
      * @param maxBytes the maximum total size of all objects, from 1 to {@link #BYTES_MAX}. Each object is charged an
      *     extra 256 bytes, plus 64 for each chunk. Allow two to three times the size of the job's state. The Raft log

@@ -32,7 +32,7 @@ public final class HeapWatch {
 
     private static final String ADVICE_ON_HEAP = "All state must fit the heap, where it takes several times that size:"
             + " raise -Xmx, spread the job over more processes, let state expire with ttlMap, timers or windows, or keep"
-            + " it on disk with job.stateIn(StateStorage.rocksDb())";
+            + " it on disk with JobSettings.withState(StateStorage.rocksDb())";
 
     private static final String ADVICE_ON_DISK = "The job keeps its keyed state on disk, but broadcast state and"
             + " unanswered lookups stay on the heap, where they take several times that size: raise -Xmx, lower the"

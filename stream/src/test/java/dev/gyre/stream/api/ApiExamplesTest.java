@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.KeyedStream;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.io.Sinks;
@@ -81,7 +82,7 @@ class ApiExamplesTest {
     }
 
     private static void run(Job job) throws InterruptedException {
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(1))) {
             running.await();
         }
     }

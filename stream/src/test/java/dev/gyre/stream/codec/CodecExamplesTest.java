@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Keyed;
 import dev.gyre.stream.api.WindowResult;
@@ -113,7 +114,7 @@ class CodecExamplesTest {
                                 new Totals(0, 0),
                                 (sum, cents) -> new Totals(sum.orders() + 1, sum.cents() + cents))
                         .sink("output", Sinks.collecting(output)));
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(1))) {
             running.await();
         }
         assertThat(output).endsWith(new Totals(2, 350));
@@ -152,7 +153,7 @@ class CodecExamplesTest {
                     .map(queue -> queue.element().cents())
                     .sink("output", Sinks.collecting(smallest));
         });
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(1))) {
             running.await();
         }
         assertThat(smallest).containsExactly(20L, 10L);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -47,7 +48,7 @@ class FileSinkExamplesTest {
         var output = folder.resolve("output");
         var rejected = folder.resolve("rejected");
 
-        try (var running = LocalJob.start(job(log, output, rejected), LocalJob.Settings.workers(2))) {
+        try (var running = LocalJob.start(job(log, output, rejected), JobSettings.workers(2))) {
             running.await();
         }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.testing.SourceKit;
@@ -35,9 +36,9 @@ class IoExamplesTest {
                 flow -> flow.source("logs", TextFiles.in(input))
                         .filter(line -> line.startsWith("ERROR"))
                         .sink("errors", TextFiles.transactional(output)));
-        var settings = LocalJob.Settings.workers(2)
-                .snapshotEvery(Duration.ofSeconds(10))
-                .durableIn(data);
+        var settings = JobSettings.workers(2)
+                .withSnapshotInterval(Duration.ofSeconds(10))
+                .withDataDir(data);
         try (var running = LocalJob.start(job, settings)) {
             running.await();
         }
@@ -77,7 +78,7 @@ class IoExamplesTest {
                     .map(Request::path)
                     .sink("paths", TextFiles.transactional(output));
         });
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(1))) {
             running.await();
         }
 
@@ -104,7 +105,7 @@ class IoExamplesTest {
                 flow -> flow.source("numbers", Sources.range(1, 4))
                         .map(number -> number * number)
                         .sink("squares", Sinks.collecting(squares)));
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(1))) {
             running.await();
         }
         assertThat(squares).containsExactly(1L, 4L, 9L);

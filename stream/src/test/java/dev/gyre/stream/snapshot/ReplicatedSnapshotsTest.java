@@ -45,7 +45,7 @@ class ReplicatedSnapshotsTest {
                 .isEqualTo("replicated snapshots take 306656 bytes, 0 of them in unfinished uploads, and"
                         + " the 102432 bytes of b would exceed the limit of 400000; raise maxBytes of"
                         + " ReplicatedSnapshots.Settings to 2 to 3 times the" + " size of the state, or keep snapshots"
-                        + " in a folder that all nodes share (ClusterJob.Settings.snapshotsIn)");
+                        + " in a folder that all nodes share (JobSettings.withSnapshots)");
         loop.await(store.delete("a")).orThrow();
         put("b", 100_000);
         assertThat(loop.host("n3").table().counted()).isEqualTo(102_432);

@@ -3,6 +3,7 @@ package dev.gyre.stream.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.PendingOutput;
@@ -224,7 +225,7 @@ class ConnectorExamplesTest {
                 flow -> flow.source("numbers", Sources.range(0, 100, 2))
                         .map(number -> Long.toString(number))
                         .sink("ledger", context -> new LedgerWriter(ledger, context)));
-        try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
+        try (var running = LocalJob.start(job, JobSettings.workers(2))) {
             running.await();
         }
         assertThat(ledger.visible())

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
+import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.Stream;
 import dev.gyre.stream.api.FailedRecord;
@@ -30,7 +31,7 @@ class SourceExamplesTest {
 
     private static LocalJob start(Consumer<Job.Flow> flow) throws InterruptedException {
         return LocalJob.start(
-                Job.named("journal", flow), LocalJob.Settings.workers(2).restarts(0));
+                Job.named("journal", flow), JobSettings.workers(2).withRestarts(0));
     }
 
     @Test

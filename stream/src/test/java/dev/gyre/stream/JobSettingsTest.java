@@ -1,0 +1,142 @@
+package dev.gyre.stream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import dev.gyre.core.config.Configuration;
+import dev.gyre.core.host.Flags;
+import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.io.Sources;
+import dev.gyre.stream.snapshot.SnapshotLocation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests where the settings of a job keep its data, and how an operator overrides them. */
+@Timeout(120)
+class JobSettingsTest {
+    private static final JobSettings ONE = JobSettings.workers(1);
+
+    @TempDir
+    private Path folder = Path.of("");
+
+    private final List<Long> output = new CopyOnWriteArrayList<>();
+    private final Job job = Job.named("copy", flow -> flow.source("numbers", Sources.range(0, 3)).sink("output", Sinks.collecting(output)));
+
+    private void run(JobSettings settings, String... arguments) throws InterruptedException {
+        try (var running = LocalJob.start(job, settings, arguments)) {
+            running.await();
+        }
+    }
+
+    @Test
+    void jobWithOnlyASnapshotFolderResumesFromIt() throws InterruptedException {
+        run(ONE.withSnapshots(folder));
+        run(ONE, "--job-snapshots", folder.toString(), "--job-workers=2");
+
+        assertThat(output).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void releasedSettingsStillStartAfresh() throws InterruptedException {
+        for (int i = 0; i < 2; i++) {
+            try (var running = LocalJob.start(job.snapshotsIn(SnapshotLocation.of(folder)), LocalJob.Settings.workers(1))) {
+                running.await();
+            }
+        }
+
+        assertThat(output).hasSize(6);
+    }
+
+    @Test
+    void dataFolderOfTheReleasedSettingsIsResumed() throws InterruptedException {
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).durableIn(folder))) {
+            running.await();
+        }
+        run(ONE.withDataDir(folder));
+
+        assertThat(output).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void addedDataFolderIsRefusedUntilTheLogHasMoved(@TempDir Path data) throws InterruptedException, IOException {
+        var log = SnapshotLocation.of(folder).ofJob(job.name()).folder().orElseThrow().resolve("nodes");
+        var both = ONE.withSnapshots(folder).withDataDir(data);
+        run(ONE.withSnapshots(folder));
+
+        assertThatIllegalArgumentException().isThrownBy(() -> run(both)).withMessageContaining("Move that to " + data.resolve("nodes"));
+        Files.move(log, data.resolve("nodes"));
+        run(both);
+
+        assertThat(output).containsExactly(0L, 1L, 2L);
+    }
+
+    @Test
+    void snapshotsWithoutTheirDataFolderAreRefused(@TempDir Path data) throws InterruptedException {
+        run(ONE.withSnapshots(folder).withDataDir(data));
+
+        assertThatIllegalArgumentException().isThrownBy(() -> run(ONE.withSnapshots(folder))).withMessageContaining("no control log");
+    }
+
+    @Test
+    void missingSnapshotFolderIsRefusedAndNotCreated() {
+        var unmounted = folder.resolve("unmounted");
+
+        assertThatIllegalArgumentException().isThrownBy(() -> run(ONE.withSnapshots(unmounted))).withMessageContaining(unmounted.toString());
+        assertThat(unmounted).doesNotExist();
+    }
+
+    @Test
+    void programWithFlagsOfItsOwnPassesOnThoseOfTheJob() throws InterruptedException {
+        String[] arguments = {"--job-workers", "2", "--job-max-workers=3", "--job-state=own", "--service-flags=job-state", "input"};
+
+        var operands = Flags.read(flags -> {
+            JobSettings.declareFlags(flags);
+            return flags.operands();
+        }, arguments);
+
+        assertThat(operands).containsExactly("input");
+        try (var running = LocalJob.start(job, ONE, arguments)) {
+            running.await();
+            assertThat(((Answer.Standing) running.status().join()).alive()).hasSize(3);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--job-workers 0, --job-workers must be a positive number",
+        "--job-workers 99999999999, --job-workers: the value must be",
+        "--job-workers 3 --job-max-workers 2, raise --job-max-workers",
+        "--job-snapshot-interval 0, --job-snapshot-interval: the snapshot interval must be positive",
+        "--job-snapshots bucket/prefix, s3://bucket/prefix",
+        "--job-snapshots s3://key:secret@bucket, must not contain credentials",
+        "--job-snapshots gs://bucket, must begin with s3://",
+        "--job-state disk, --job-state: invalid state storage",
+        "--data_dir data, did you mean --data-dir?",
+        "--job-snapshot data, did you mean --job-snapshots?"
+    })
+    void wrongSettingIsRefusedWithItsOrigin(String line, String message) {
+        assertThatIllegalArgumentException().isThrownBy(() -> run(ONE, line.split(" ", -1))).withMessageContaining(message).withMessageNotContaining("key:secret");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 4", "false, 1"})
+    void variablesDoNotOverrideTheReleasedSettingsOfAnEmbeddedJob(boolean readsVariables, int workers) {
+        var config = new Configuration(Configuration.Kind.NODE, List.of("--job-version=v2"), Map.of("GYRE_WORKERS", "4"), Set.of());
+
+        var settings = new JobOverrides(config.newValues(), readsVariables).forCluster(ONE).fields;
+
+        assertThat(settings.workers).isEqualTo(workers);
+        assertThat(settings.version).contains("v2");
+    }
+}
