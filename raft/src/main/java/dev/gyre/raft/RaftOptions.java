@@ -222,8 +222,7 @@ public record RaftOptions<E>(
      * <p>A node without a log asks the other nodes before it takes part. If they have entries, the leader makes it
      * a learner with an empty log, by committed membership changes. Any learner is promoted while the group has
      * fewer voters than it was founded with, so a spare node can also take the place of a voter that was removed. A
-     * removed node is admitted again if it is started on an empty folder and the leader's host still lists it among the
-     * cluster's nodes, or it is a member of another group of the leader's node.
+     * removed node stays out until it is added again, to this group or to another group of the leader's node.
      *
      * <p>The group is founded when all initial members are running or, after ten election timeouts, a majority of the
      * initial voters. If a majority loses its logs at the same time, committed entries can be lost.

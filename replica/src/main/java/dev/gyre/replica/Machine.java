@@ -28,6 +28,18 @@ import java.util.Optional;
  * <p>Calls to a machine never overlap, and each sees the effects of the previous ones, so it needs no synchronization.
  * A machine in memory usually runs on the node's thread, and must not block.
  *
+ * <p><b>Transient fields</b> hold settings, and get their values from the machine's factory when a snapshot is
+ * restored. They may hold a lambda that captures {@code this}, except in a machine that is created anew from its JSON:
+ * a record, a class with a custom JSON layout, or a class with a {@code JsonCreator} and transient fields of its own. A
+ * nested object is always created anew. After its setters have run, it receives the settings of the factory's object in
+ * the same field. A replica does not start if the factory sets a transient field in a nested record or in an element of
+ * a collection.
+ *
+ * <p>If the factory returns a machine that is already in use, such as a singleton bean, that machine is left unchanged,
+ * and a new one with its settings takes its place. The restore fails if its class has no constructor that Jackson can
+ * call, or if a setting refers to the machine. A rollback works in the same way, but needs a new machine from the
+ * factory with a custom snapshot codec or a {@link DiskMachine}.
+ *
  * @param <C> the type of the commands, usually a sealed interface of records. Clients need the write role to submit
  *     a command and the read role for a query, unless its type is annotated with {@link Requires}.
  * @param <R> the type of the replies and of the {@linkplain Context#publish events}

@@ -36,6 +36,9 @@ import java.util.function.Predicate;
  *
  * <p>Instances are immutable: each option returns a new one.
  *
+ * <p>Updates must not be null. If records do not wait for the broadcast, {@code onEnd} is called when the keyed input
+ * ends, whether or not the broadcast has ended.
+ *
  * @param <B> the type of the map's keys
  * @param <V> the type of the records, which are the map's values
  */
@@ -54,6 +57,9 @@ public final class Broadcast<B, V> {
      * Makes the records that match {@code isRemoval} remove their key from the map. If they have timestamps, the key and
      * that time stay in the state, so that an earlier update which arrives later cannot bring the key back.
      *
+     * <p>The key is forgotten after a day of event time or, if records do not wait for the broadcast's watermark, after
+     * 65,536 later removals. The predicate must not throw: {@code onError} does not cover it.
+     *
      * @param isRemoval is called at every worker, and must give the same result at each
      */
     public Broadcast<B, V> removeIf(Predicate<? super V> isRemoval) {
@@ -63,7 +69,7 @@ public final class Broadcast<B, V> {
     /**
      * Makes all records wait until this stream has ended, and then see the complete map. Use it for a table that is read
      * from a file or a query. Neither stream needs timestamps. The function gets the records of each key in the order of
-     * their arrival, unless you call {@link KeyedStream#byTime()}. Records that come before the end wait on the heap, and
+     * their arrival, unless you call {@link KeyedStream#byTime()}. Records that come before the end wait in the state, and
      * are stored under the name "input of <i>function</i>".
      */
     public Broadcast<B, V> whenComplete() {

@@ -286,6 +286,8 @@ public final class Joined<K, T, U> {
          * <p>A job that resumes from a snapshot may change one outer join into another, but not into an inner join or
          * back.
          *
+         * <p>If the record's own timestamp is later than that of any possible partner, the result has the record's.
+         *
          * @param name the name of the state; unique in the job
          * @throws IllegalArgumentException after {@link Joined#always} or {@link #onError(Consumer)}, and in the cases
          *     of {@link #with}

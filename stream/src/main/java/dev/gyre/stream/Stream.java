@@ -216,6 +216,10 @@ public final class Stream<T> {
      * {@link #onError()} was called just before. A call that has timed out is not cancelled, and no longer counts
      * towards {@code maxCalls}.
      *
+     * <p><b>Backpressure.</b> When all calls are outstanding, about twice as many further records from each sending
+     * worker wait in the state before the senders are slowed down. The operator's {@code stateEntries} metric counts
+     * the waiting records.
+     *
      * @param name the name under which the waiting records are stored; unique in the job
      * @param maxCalls the most calls of each worker that may be outstanding. Further records cause backpressure
      * @param timeout the time allowed for each call, by the node's clock

@@ -36,6 +36,9 @@ import java.util.function.Function;
  *
  * <p>Instances are immutable: the methods that change a default return a new one.
  *
+ * <p>A null record is refused when it enters. While many records wait, a source that is ahead of the others in event
+ * time may pause for up to 200 ms, so that they can catch up.
+ *
  * @param <K> the type of the keys
  * @param <T> the type of the records
  */

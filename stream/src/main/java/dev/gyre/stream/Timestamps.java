@@ -106,6 +106,8 @@ public final class Timestamps<T> {
      * clock, provided that every stream which leads to them has this option; see
      * {@link dev.gyre.stream.api.TimedFunction}.
      *
+     * <p>The timeout starts again after an outage of the source, a restart or a rescale.
+     *
      * @param timeout a duration by the worker's clock
      * @throws IllegalArgumentException if {@code timeout} is not positive
      */
@@ -234,6 +236,9 @@ public final class Timestamps<T> {
      * watermark ignores it. When 16 consecutive records of the partition have jumped, the gap is taken to be real, and
      * the partition advances to the lowest of their timestamps. A real gap therefore delays results, and loses nothing.
      * The first timestamp of a partition counts as a jump if it is after the start of the year 2060.
+     *
+     * <p>An operator in time order does not release such a record when its input is idle, but does when the input ends.
+     * The next plausible record of its key in a later run then replaces its row in a table.
      *
      * @param bound a duration in event time; {@code ChronoUnit.FOREVER.getDuration()} turns the guard off
      * @throws IllegalArgumentException if {@code bound} is not positive

@@ -50,6 +50,8 @@ import java.util.function.Consumer;
  *
  * <p>Instances are immutable: {@code allowedLateness}, {@code lateTo} and {@code inAnyOrder} return a new one.
  *
+ * <p>A closed session is remembered for one more gap, and a new session cannot grow back beyond that time.
+ *
  * @param <K> the type of the keys
  * @param <T> the type of the records
  */
@@ -168,6 +170,9 @@ public final class Windowed<K, T> {
      * give the same results as adding for the first few records. With the declaration, slices are always used, and
      * {@code onError} skips the records that cannot be added to their slice. {@link #count} needs no declaration, and
      * {@link #collect} ignores it.
+     *
+     * <p>Without the declaration, slices also need an accumulator that can be copied. Window joins, windows with a
+     * trigger, and records within the allowed lateness always cost work for each window.
      */
     public Windowed<K, T> inAnyOrder() {
         return new Windowed<>(stream, definition, latenessNanos, lateHandler, true, retention);
@@ -349,6 +354,8 @@ public final class Windowed<K, T> {
      *
      * <p>All records stay in memory and in snapshots until the window closes, and there is no limit on their number.
      * Prefer {@link #aggregate} or {@link #reduce} where possible.
+     *
+     * <p>Null records are collected like any other.
      *
      * @param name the name of the state; unique in the job
      * @throws IllegalArgumentException as for {@link #aggregate}

@@ -73,6 +73,8 @@ public interface StateMachine<M> {
      * <p>The copy may share immutable objects with this state, but nothing that {@link #serve} can change. Otherwise a
      * snapshot may include later writes, which a restart then applies twice. The simulator reports this mistake.
      *
+     * <p>While a backup is being restored, the node encodes the state itself.
+     *
      * @return an equal state of the same type, or nothing
      */
     default Optional<? extends StateMachine<M>> copyForSnapshot() {

@@ -9,6 +9,8 @@ import java.util.List;
  * <p>If the inputs are in time order, right records come before left records of the same time. A left record thus sees
  * what the right input says for its own time.
  *
+ * <p>Each input has its own {@code onError}.
+ *
  * @param <K> the type of the keys
  * @param <L> the type of the left input's records
  * @param <R> the type of the right input's records

@@ -44,6 +44,9 @@ public interface ProcessFunction<K, T, O> extends KeyedProcess<K, O> {
      * Processes all records of the current key that have the same timestamp, if the input is in time order. Override this
      * method to emit one net result for them. By default it passes each to {@link #onRecord}.
      *
+     * <p>If this method throws for several records under {@code onError}, each is tried alone, and the method is called
+     * again with those that pass. It may thus see a record three times, of which only the last counts.
+     *
      * @param records at least one record, in the order of the tie-break; the list is valid only during this call
      */
     default void onRecords(List<T> records, ProcessContext<K, O> context) {

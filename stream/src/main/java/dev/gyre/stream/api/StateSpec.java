@@ -82,6 +82,9 @@ public final class StateSpec<S> {
      * call that last wrote it. Calls at or after that time do not see it, and it is removed soon after the watermark has
      * passed it. The end of the input expires nothing. The records must have timestamps.
      *
+     * <p>A call for an earlier time sees the contents until the watermark has reached their expiry. Their memory is
+     * freed by the time it has advanced by another half of the time to live.
+     *
      * @throws IllegalArgumentException if {@code timeToLive} is not positive
      */
     public StateSpec<S> withTimeToLive(Duration timeToLive) {

@@ -48,6 +48,8 @@ package dev.gyre.stream.api;
  * from the state when it fires. In {@link #ring}, {@code state.time() > state.frontier()} holds only at the end of the
  * input, which a periodic timer can use to stop by itself. See also {@link #ringsAtEnd}.
  *
+ * <p>To emit a final result, set the timer to {@link Long#MAX_VALUE}, which only the end of the input reaches.
+ *
  * @param <K> the type of the keys
  * @param <T> the type of the input records
  * @param <S> the type of the state of one key

@@ -83,6 +83,8 @@ public final class JobServerOptions {
     /**
      * Returns options that let this authorizer decide instead of {@link Authorizer#BY_ROLE}. The request that it is
      * given is the {@link java.net.URI} with the path and query. It is called on the server's threads, concurrently.
+     *
+     * <p>The path does not include the prefix {@code /job}.
      */
     public JobServerOptions withAuthorizer(Authorizer authorizer) {
         return new JobServerOptions(identity, tokens, clients, authorizer, timeout);
