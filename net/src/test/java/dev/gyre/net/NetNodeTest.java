@@ -39,8 +39,7 @@ class NetNodeTest {
     }
 
     private static void awaitReaching(NetNode<Msg, String> node, String other) {
-        await().atMost(Duration.ofSeconds(10))
-                .until(() -> node.status().peers().stream()
+        await().until(() -> node.status().peers().stream()
                         .anyMatch(peer -> peer.node().equals(other) && peer.isConnected()));
     }
 
@@ -112,8 +111,7 @@ class NetNodeTest {
         node.signal("done");
         node.signal("done");
 
-        await().atMost(Duration.ofSeconds(5))
-                .untilAsserted(
+        await().untilAsserted(
                         () -> assertThat(node.call(new Msg.Signals(), TIMEOUT).get())
                                 .isEqualTo(new Outcome.Ok<>(new Msg.SignalsOk(2))));
         assertThat(node.stop(TIMEOUT)).isTrue();

@@ -3,7 +3,6 @@ package dev.gyre.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Event;
-import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
@@ -16,7 +15,7 @@ import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 /** Entries and batches that exceed the line length of a node on standard streams. */
@@ -25,7 +24,9 @@ class LargeEntriesTest {
         /** Proposes {@code entries} values of the given size in one step. */
         record FillWith(int entries, int bytes) implements Fill {}
 
-        record Filled(String outcomes) implements Fill {}
+        record Progress() implements Fill {}
+
+        record Filled(int open, String outcomes) implements Fill {}
     }
 
     /** Values of any length. */
@@ -49,7 +50,6 @@ class LargeEntriesTest {
     private static final class Filling implements Service<Fill, RaftEvent<byte[]>> {
         private final RaftService<byte[]> raft;
         private final TreeMap<String, Integer> outcomes = new TreeMap<>();
-        private @Nullable Message<Fill> asked;
         private int open;
 
         Filling(NodeContext<Fill, RaftEvent<byte[]>> node) {
@@ -61,7 +61,7 @@ class LargeEntriesTest {
                     new Limits(16 << 20, 1 << 20, 64, 64L << 20, 64L << 20, 100),
                     usual.compaction(),
                     usual.leaseDrift());
-            var patient = new RaftOptions.Proposing(Duration.ofSeconds(20), 1 << 16, true);
+            var patient = new RaftOptions.Proposing(Duration.ofDays(1), 1 << 16, true);
             raft = RaftService.embed(
                     node,
                     RaftOptions.of(CODEC).settings(settings).proposals(patient).inMemory(),
@@ -73,28 +73,28 @@ class LargeEntriesTest {
             switch (event) {
                 case Event.Received<Fill, RaftEvent<byte[]>>(var message)
                 when message.payload() instanceof Fill.FillWith(int entries, int bytes) -> {
-                    asked = message;
                     open = entries;
                     outcomes.clear();
                     for (int i = 0; i < entries; i++) {
                         raft.propose(new byte[bytes]);
                     }
+                    network.reply(message, new Fill.Filled(open, outcomes.toString()));
                 }
+                case Event.Received<Fill, RaftEvent<byte[]>>(var message) ->
+                    network.reply(message, new Fill.Filled(open, outcomes.toString()));
                 case Event.Signal<Fill, RaftEvent<byte[]>>(RaftEvent.Committed<byte[]> it)
-                when it.here() -> count("committed", network);
+                when it.here() -> count("committed");
                 case Event.Signal<Fill, RaftEvent<byte[]>>(RaftEvent.ProposalFailed<byte[]> it) ->
-                    count(raft.code(it) + ": " + it.reason(), network);
+                    count(raft.code(it) + ": " + it.reason());
                 case Event.Signal<Fill, RaftEvent<byte[]>>(RaftEvent.ProposalUnknown<byte[]> it) ->
-                    count("unknown", network);
+                    count("unknown");
                 default -> {}
             }
         }
 
-        private void count(String outcome, Network<Fill> network) {
+        private void count(String outcome) {
             outcomes.merge(outcome, 1, Integer::sum);
-            if (--open == 0 && asked != null) {
-                network.reply(asked, new Fill.Filled(outcomes.toString()));
-            }
+            open--;
         }
     }
 
@@ -114,7 +114,12 @@ class LargeEntriesTest {
     }
 
     private static String fill(StreamCluster cluster, String node, int entries, int bytes) {
-        var reply = cluster.call(node, "{\"type\":\"fill_with\",\"entries\":" + entries + ",\"bytes\":" + bytes + "}");
+        cluster.call(node, "{\"type\":\"fill_with\",\"entries\":" + entries + ",\"bytes\":" + bytes + "}");
+        // A batch may take longer than the cluster waits for one reply.
+        var reply = Awaitility.await()
+                .until(
+                        () -> cluster.call(node, "{\"type\":\"progress\"}"),
+                        progress -> progress.path("open").asInt() == 0);
         return reply.path("outcomes").asText(reply.toString());
     }
 }

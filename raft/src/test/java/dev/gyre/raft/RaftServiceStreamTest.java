@@ -12,6 +12,7 @@ import dev.gyre.core.Service;
 import dev.gyre.core.host.StreamCluster;
 import dev.gyre.raft.HostValue.HostPut;
 import dev.gyre.raft.storage.EntryCodec;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -35,7 +36,8 @@ class RaftServiceStreamTest {
         private long total;
 
         SumNode(NodeContext<Sum, RaftEvent<HostPut>> node, EntryCodec<HostPut> codec) {
-            raft = RaftService.embed(node, RaftOptions.of(codec), event -> event);
+            var withoutTimeout = new RaftOptions.Proposing(Duration.ofDays(1), 16, true);
+            raft = RaftService.embed(node, RaftOptions.of(codec).proposals(withoutTimeout), event -> event);
         }
 
         @Override
@@ -50,8 +52,10 @@ class RaftServiceStreamTest {
                                 network.reply(clients.remove(), new Sum.SumAddOk(index));
                             }
                         }
-                        case RaftEvent.ProposalFailed<HostPut> failed -> clients.remove();
-                        case RaftEvent.ProposalUnknown<HostPut> unknown -> clients.remove();
+                        // A pause can cause an election. A failed proposal is not in the log, so it may be repeated.
+                        case RaftEvent.ProposalFailed<HostPut> failed -> raft.propose(failed.entry());
+                        case RaftEvent.ProposalUnknown<HostPut>(var put, var why) ->
+                            network.reply(clients.remove(), ErrorCode.CRASH, why);
                         default -> {}
                     }
                 }

@@ -6,6 +6,7 @@ import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.io.TextFiles;
+import dev.gyre.testsupport.RunningTime;
 import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,12 +67,13 @@ class FailingInTimeTest {
     }
 
     private static End run(Mistake mistake) {
-        long begin = System.nanoTime();
-        try (var running = LocalJob.start(Job.named("j", mistake.flow), LocalJob.Settings.workers(2))) {
+        var stopwatch = new RunningTime();
+        try (stopwatch;
+                var running = LocalJob.start(Job.named("j", mistake.flow), LocalJob.Settings.workers(2))) {
             running.await();
             throw new AssertionError("the job came to its end");
         } catch (JobException | AssertionError | InterruptedException e) {
-            return new End(mistake, e, Duration.ofNanos(System.nanoTime() - begin));
+            return new End(mistake, e, stopwatch.elapsed());
         }
     }
 

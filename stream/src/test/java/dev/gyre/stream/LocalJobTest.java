@@ -6,6 +6,7 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.testsupport.RunningTime;
 import dev.gyre.testsupport.Slow;
 import java.time.Duration;
 import java.util.List;
@@ -101,12 +102,16 @@ class LocalJobTest {
     /** A worker that is still unreachable when the coordinator starts would go unnoticed for six seconds. */
     @Test
     void allWorkersAreKnownAtOnce() throws InterruptedException {
-        long begin = System.nanoTime();
-        for (int i = 0; i < 5; i++) {
-            LocalJob.start(sums(100, new ConcurrentHashMap<>()), LocalJob.Settings.workers(4))
-                    .close();
+        // Loading the classes may take seconds by itself.
+        LocalJob.start(sums(100, new ConcurrentHashMap<>()), LocalJob.Settings.workers(1))
+                .close();
+        try (var stopwatch = new RunningTime()) {
+            for (int i = 0; i < 5; i++) {
+                LocalJob.start(sums(100, new ConcurrentHashMap<>()), LocalJob.Settings.workers(4))
+                        .close();
+            }
+            assertThat(stopwatch.elapsed()).isLessThan(Duration.ofSeconds(5));
         }
-        assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(5));
     }
 
     @Test

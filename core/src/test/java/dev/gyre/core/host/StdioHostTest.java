@@ -240,8 +240,8 @@ class StdioHostTest {
         int code = new StdioHost<EchoService.Msg, String>(
                         EchoService.Msg.class,
                         node -> {
-                            node.timers().after(Duration.ofMillis(20), "second");
                             node.timers().after(Duration.ofMillis(10), "first");
+                            node.timers().after(Duration.ofMillis(20), "second");
                             return (event, network) -> {
                                 if (event instanceof Event.Signal<EchoService.Msg, String>(String signal)) {
                                     fired.append(signal).append(' ');

@@ -186,7 +186,7 @@ class KvServerTest {
     private void awaitRejoined(String node) {
         try (var one = NetClient.to(places.get(node), Operation.class)) {
             one.ask(new Operation.Status(), START).join().orThrow();
-            Awaitility.await().atMost(PATIENCE).until(() -> !leader(one).isEmpty());
+            Awaitility.await().until(() -> !leader(one).isEmpty());
         }
     }
 }

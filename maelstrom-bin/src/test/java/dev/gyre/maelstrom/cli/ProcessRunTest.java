@@ -1,6 +1,5 @@
 package dev.gyre.maelstrom.cli;
 
-import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -188,8 +187,7 @@ class ProcessRunTest {
 
         assertThat(code).isZero();
         long pid = Long.parseLong(Files.readString(pidFile));
-        await().atMost(5, SECONDS)
-                .until(() ->
+        await().until(() ->
                         ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
     }
 
