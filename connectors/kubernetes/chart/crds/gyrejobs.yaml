@@ -164,7 +164,7 @@ spec:
                     minReplicas: {type: integer, default: 3, minimum: 1, maximum: 256}
                     maxReplicas: {type: integer, minimum: 1, maximum: 256}
                     targetUtilizationPercent:
-                      description: How busy the workers should be.
+                      description: How busy the workers should be. More than 90 counts as 90.
                       type: integer
                       default: 70
                       minimum: 10

@@ -91,6 +91,10 @@ class JobUpgradeTest {
                                 .anyMatch(List.of(JobProblem.JOB_LEADER_OUTDATED.id(), JobProblem.PROGRAM_DIFFERS.id())::contains));
             }
 
+            if (release.equals(Release.last())) {
+                suspendThroughTheNewNode(cluster);
+            }
+
             cluster.upgradeAndConnect("n1");
             add(cluster, "n1");
             // A known defect: a new leader may give the job to the last node of that release, which cannot decode the
@@ -127,6 +131,24 @@ class JobUpgradeTest {
                         "the job refuses to resume",
                         () -> job.resume().join(),
                         answer -> answer instanceof Answer.Refused);
+    }
+
+    /** Checks that workers which cannot be asked about their sinks neither block nor fail a suspension. */
+    private void suspendThroughTheNewNode(StdioCluster cluster) {
+        var suspended = askUntil(cluster, "suspend", "done");
+        assertThat(suspended.path("detail").asText()).containsAnyOf("n0", "n1");
+        askUntil(cluster, "snapshot_now", "refused");
+        // If the reply to a resumption is late, its repetition is refused.
+        askUntil(cluster, "resume", "done", "refused");
+    }
+
+    private JsonNode askUntil(StdioCluster cluster, String type, String... answers) {
+        return cluster.monitor()
+                .until(
+                        "n2 answers " + type,
+                        () -> cluster.call("n2", request("asked").set("request", request(type).put("id", "r" + ++attempts)))
+                                .path("answer"),
+                        answer -> List.of(answers).contains(answer.path("type").asText()));
     }
 
     private void addAndCount(StdioCluster cluster, String node) {

@@ -109,7 +109,8 @@ class AccessMatrixTest {
             MEMBERS,
             """
             framed linked announced for_job observed reported solicited job_snapshot_in_use woken change_group no_snapshot_message
-            answered rescale_ok resume_job_ok job_graph_ok job_metrics_ok job_query_ok job_route_ok job_status_ok nodes_ok node_list""");
+            answered rescale_ok resume_job_ok job_graph_ok job_metrics_ok job_query_ok job_route_ok job_status_ok nodes_ok node_list
+            job_last_commit job_last_commit_ok""");
 
     private static final Map<String, String> STREAM_COUNT = Map.of(
             READ, "total windows",

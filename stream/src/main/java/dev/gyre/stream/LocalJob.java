@@ -726,29 +726,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
 
     @Override
     public CompletableFuture<Answer> suspend() {
-        return handle.join()
-                .suspend()
-                .thenCompose(answer -> answer instanceof Answer.Done done
-                        ? afterLastCommit(done)
-                        : CompletableFuture.completedFuture(answer));
-    }
-
-    private static String reasonOf(RuntimeException failure) {
-        return PermanentFailure.in(failure).map(Throwable::getMessage).orElseGet(failure::toString);
-    }
-
-    /** Delays the answer to a suspension until the sinks have committed the output of its snapshot. */
-    private CompletableFuture<Answer> afterLastCommit(Answer.Done done) {
-        var problem = "the job is suspended, but its last output is not committed: ";
-        return lifecycle
-                .whenSinksClosed()
-                .thenApplyAsync(failure -> failure.<Answer>map(
-                                cause -> new Answer.Failed(done.request(), problem + reasonOf(cause)))
-                        .orElse(done))
-                .completeOnTimeout(
-                        new Answer.Failed(done.request(), problem + "the sinks are still trying; see the job's status"),
-                        1,
-                        TimeUnit.MINUTES);
+        return handle.join().suspend();
     }
 
     @Override

@@ -3,6 +3,8 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.CompleteFiles;
@@ -45,7 +47,7 @@ class SuspensionTest {
     }
 
     private static String notices(LocalJob running) {
-        return running.fetchStatus().join().orThrow().notices().toString();
+        return running.fetchStatus().join().orThrow().findings().toString();
     }
 
     @Test
@@ -55,7 +57,7 @@ class SuspensionTest {
             buckets.refuse(request -> true);
             var answer = running.suspend();
             await().atMost(Duration.ofSeconds(50))
-                    .until(() -> notices(running).contains("has not committed its last output yet"));
+                    .until(() -> notices(running).contains(OperatorProblem.SINK_COMMIT_PENDING.id()));
             assertThat(notices(running)).contains("waits for its bucket");
             assertThat(answer).isNotDone();
 
@@ -75,11 +77,10 @@ class SuspensionTest {
                 }
                 return false;
             });
-            assertThat(running.suspend().join())
-                    .isInstanceOfSatisfying(
-                            Answer.Failed.class,
-                            failed -> assertThat(failed.reason())
-                                    .contains("last output is not committed", "may not write"));
+            var answer = running.suspend().join();
+
+            assertThat(answer).isInstanceOf(Answer.Failed.class).asString().contains("may not write");
+            assertThat(running.problemOf(answer)).map(Problem::code).contains(OperatorProblem.SINK_COMMIT_FAILED.id());
             assertThat(running.failure()).isPresent();
         }
     }

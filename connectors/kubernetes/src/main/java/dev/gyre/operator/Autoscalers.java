@@ -19,6 +19,9 @@ final class Autoscalers {
     /** Longer than any reconciliation, so an autoscaler that is idle for this long belongs to a deleted job. */
     private static final Duration RETENTION = Duration.ofHours(1);
 
+    /** The highest target of an autoscaler. The schema accepts up to 95, and must keep accepting stored specs. */
+    private static final int MAX_TARGET_PERCENT = 90;
+
     private record Entry(Autoscaler autoscaler, long usedNanos) {}
 
     private final Map<String, Entry> entriesByUid = new ConcurrentHashMap<>();
@@ -27,7 +30,7 @@ final class Autoscalers {
     Optional<Advice> observe(GyreJob job, JobSpec.Autoscaling spec, JobMetrics metrics, long nowNanos) {
         entriesByUid.values().removeIf(entry -> nowNanos - entry.usedNanos() > RETENTION.toNanos());
         var settings = AutoscalerSettings.between(spec.minReplicas(), spec.maxReplicas())
-                .withTargetUtilization(spec.targetUtilizationPercent() / 100.0)
+                .withTargetUtilization(Math.min(spec.targetUtilizationPercent(), MAX_TARGET_PERCENT) / 100.0)
                 .withWindow(Duration.ofSeconds(spec.windowSeconds()))
                 .withStabilization(Duration.ofSeconds(spec.stabilizationSeconds()))
                 .withScaleDownDelay(Duration.ofSeconds(spec.scaleDownDelaySeconds()))

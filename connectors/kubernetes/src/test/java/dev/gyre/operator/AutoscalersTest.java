@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class AutoscalersTest {
     private final Autoscalers autoscalers = new Autoscalers();
+    private int targetPercent = 70;
 
     private Optional<Integer> advise(int replicas, int workers, int maxReplicas) {
         var job = new KubernetesSerialization()
@@ -35,7 +36,7 @@ class AutoscalersTest {
                 List.of(),
                 Optional.empty());
         return autoscalers
-                .observe(job, new JobSpec.Autoscaling(1, maxReplicas, 70, 60, 30, 300, 300), metrics, 0)
+                .observe(job, new JobSpec.Autoscaling(1, maxReplicas, targetPercent, 60, 30, 300, 300), metrics, 0)
                 .map(Advice::replicas);
     }
 
@@ -49,5 +50,11 @@ class AutoscalersTest {
     void newBoundsApplyAtOnce() {
         assertThat(advise(6, 6, 8)).hasValue(6);
         assertThat(advise(6, 6, 4)).hasValue(4);
+    }
+
+    @Test
+    void highestTargetOfTheSchemaIsAccepted() {
+        targetPercent = 95;
+        assertThat(advise(6, 6, 8)).hasValue(6);
     }
 }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.security.ClientCredentials;
@@ -138,7 +139,7 @@ public final class JobCommand {
         commandLine.setParameterExceptionHandler((e, all) -> usage(explain(e)));
         commandLine.setExecutionExceptionHandler((e, command, parsed) -> switch (e) {
             case UsageError error -> usage(error.getMessage());
-            case RpcError error -> failed(error.text() + hint(error.code()));
+            case RpcError error -> failed(describe(error) + hint(error.code()));
             default -> failed("internal error: " + e);
         });
         try {
@@ -157,6 +158,10 @@ public final class JobCommand {
         var flag = unmatched.getUnmatched().getFirst().split("=", 2)[0];
         var known = e.getCommandLine().getCommandSpec().optionsMap().keySet();
         return "Unknown option: '" + flag + "'." + SpellingSuggestions.didYouMean(flag, known) + FlagParsers.seeHelp(e);
+    }
+
+    private static String describe(RpcError error) {
+        return error.problem().code().equals(Problem.UNCLASSIFIED) ? error.text() : error.problem().toString();
     }
 
     private static String hint(ErrorCode code) {
@@ -292,7 +297,7 @@ public final class JobCommand {
 
     @Command(
             name = "add-node",
-            description = "Adds a node that was started with --join, or was removed, to a cluster.",
+            description = "Adds a node that was started with --cluster-state existing, or was removed, to a cluster.",
             mixinStandardHelpOptions = true)
     int addNode(
             @Parameters(index = "0", paramLabel = "ID", description = "The id of the node.") String node,
@@ -342,7 +347,7 @@ public final class JobCommand {
 
     @Command(
             name = "suspend",
-            description = "Takes a snapshot and suspends the job. Returns when the job is suspended.",
+            description = "Takes a snapshot and suspends the job. Returns when its sinks have committed their output.",
             mixinStandardHelpOptions = true)
     int suspend() {
         return change(JobRoute.post("/suspend"));
@@ -476,11 +481,13 @@ public final class JobCommand {
     private static String json(CompatibilityReport report) {
         var json = JsonNodeFactory.instance.objectNode().put("compatible", report.isCompatible());
         var findings = json.putArray("findings");
-        report.findings()
-                .forEach(finding -> findings.addObject()
-                        .put("operator", finding.operator())
-                        .put("verdict", finding.verdict().name().toLowerCase(Locale.ROOT))
-                        .put("explanation", finding.explanation()));
+        for (var finding : report.findings()) {
+            var fields = findings.addObject()
+                    .put("operator", finding.operator())
+                    .put("verdict", finding.verdict().name().toLowerCase(Locale.ROOT))
+                    .put("explanation", finding.explanation());
+            finding.problem().ifPresent(problem -> fields.put("code", problem.code()));
+        }
         report.notes().forEach(json.putArray("notes")::add);
         return json.toString();
     }

@@ -5,6 +5,7 @@ import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.EntryGate;
+import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.control.ProgramDescription;
@@ -120,6 +121,8 @@ final class BucketGates implements EntryGate {
     public Optional<Problem> finding() {
         var silence = silence().map(JobProblem.SNAPSHOT_BUCKET_SILENT::problem);
         return lastUsed.flatMap(PointerGate::trouble)
+                // A job that has stopped has no entry that would pass the gate, and so end the trouble.
+                .filter(trouble -> state.phase() != JobPhase.SUSPENDED && state.phase() != JobPhase.COMPLETE)
                 .map(JobProblem.SNAPSHOT_POINTER_BLOCKED::problem)
                 .or(() -> silence);
     }

@@ -34,6 +34,6 @@ public final class Outcomes {
 
     /** Replies to {@code request} with the error of {@code promise}, or passes its value to {@code onValue}. */
     public static <T> void reply(Network<?> network, Message<?> request, Promise<T> promise, Consumer<T> onValue) {
-        whenDone(promise, onValue, error -> network.reply(request, error.code(), error.text()));
+        whenDone(promise, onValue, error -> network.reply(request, error));
     }
 }

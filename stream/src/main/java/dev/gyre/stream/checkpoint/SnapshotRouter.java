@@ -21,7 +21,9 @@ import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -65,7 +67,10 @@ public final class SnapshotRouter implements SnapshotStore {
     private Optional<String> leftLocation = Optional.empty();
 
     private long firstSnapshotAfterMove;
-    private Optional<String> readFailure = Optional.empty();
+
+    /** The objects of the last snapshot whose latest read has failed, each with the reason. */
+    private final LinkedHashMap<String, String> readFailures = new LinkedHashMap<>();
+
     private boolean isLive;
     private int snapshotsUntilSweep;
     private boolean isSweeping;
@@ -95,9 +100,9 @@ public final class SnapshotRouter implements SnapshotStore {
         return gates;
     }
 
-    /** Returns a notice if this node has failed to read the last snapshot, and the job has not committed one since. */
+    /** Returns a notice if this node has failed to read the last snapshot, until it succeeds or another is committed. */
     public Optional<Problem> notice() {
-        return readFailure.map(why -> JobProblem.SNAPSHOT_UNREADABLE.problem("node " + node.nodeId() + " has failed to read the last snapshot: " + why));
+        return Optional.ofNullable(readFailures.lastEntry()).map(Map.Entry::getValue).map(why -> JobProblem.SNAPSHOT_UNREADABLE.problem("node " + node.nodeId() + " has failed to read the last snapshot: " + why));
     }
 
     /**
@@ -158,7 +163,7 @@ public final class SnapshotRouter implements SnapshotStore {
             }
             case Decision.SnapshotAborted aborted -> snapshotsUntilSweep = 0;
             case Decision.SnapshotCommitted(var snapshot) -> {
-                readFailure = Optional.empty();
+                readFailures.clear();
                 noteLocation(snapshot.snapshot());
                 if (live && isLeader && --snapshotsUntilSweep < 0) {
                     sweep(snapshot.snapshot());
@@ -295,7 +300,7 @@ public final class SnapshotRouter implements SnapshotStore {
                 .filter(error -> state.lastCommitted()
                         .map(last -> last.objects().contains(object))
                         .orElse(true))
-                .ifPresent(error -> readFailure = Optional.of(error.text())));
+                .ifPresentOrElse(error -> readFailures.putLast(object, error.text()), () -> readFailures.remove(object)));
         return bytes;
     }
 

@@ -101,14 +101,29 @@ public enum JobProblem implements ProblemCode {
     /** A rescale asks for no workers, or for more than the job has key groups. */
     INVALID_WORKER_COUNT,
 
-    /** A rescale names a worker that is unknown or lost, or has another program. */
+    /** A request names a node or a worker that is unknown or lost, or has another program. */
     WORKER_UNAVAILABLE,
 
-    /** A request is refused, because too many wait at the leader. */
+    /** A request is refused, because too many are waiting for the job. */
     JOB_QUEUE_FULL,
 
     /** A request was not started, because it did not reach the job's leader. */
     JOB_REQUEST_UNDELIVERED,
+
+    /** The job has not answered a request in time, and may still carry it out. */
+    JOB_REQUEST_TIMED_OUT,
+
+    /** A request to a job has a wrong path, method, parameter or body. */
+    JOB_REQUEST_INVALID,
+
+    /** The node or the server has no job of the given name. */
+    JOB_NOT_FOUND,
+
+    /** The job has been closed, or its node has shut down. */
+    JOB_CLOSED,
+
+    /** A node was added to or removed from only some of the job's Raft groups. */
+    NODE_CHANGE_INCOMPLETE,
 
     /** The snapshot for a request was aborted. */
     SNAPSHOT_ABORTED,

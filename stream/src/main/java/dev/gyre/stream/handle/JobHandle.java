@@ -99,9 +99,13 @@ public interface JobHandle {
      * is read after the snapshot, transactional output up to it is committed, and open windows stay open. Sources and
      * sinks are closed.
      *
-     * <p>A sink that commits in the background stays open until it has finished, and the status has a notice if it is slow or fails. A
-     * {@code LocalJob} answers only then, and with {@link Answer.Failed} if a sink fails or takes a minute. Other handles
-     * answer once the snapshot is committed.
+     * <p>The answer waits until the sinks of all workers have committed that output. It is {@link Answer.Failed},
+     * although the job is suspended, if a sink fails or takes a minute, or if a worker ends before it has confirmed its
+     * commit. Resuming the job commits what is missing.
+     *
+     * <p>A request to a job that is already suspended also waits for the sinks, and reports their failure, but accepts
+     * workers that have ended since. The {@linkplain Answer.Done#detail detail} names these, and any nodes of a release
+     * before 0.4.0, which cannot confirm their commit. A request to such a node does not wait at all.
      *
      * <p>The job stays suspended until {@link #resume} is called. A durable job stays suspended even if its processes
      * are restarted.

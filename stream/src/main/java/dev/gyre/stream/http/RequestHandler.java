@@ -11,6 +11,7 @@ import dev.gyre.core.loop.LogText;
 import dev.gyre.core.page.LivePage;
 import dev.gyre.core.security.Authentication;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.routes.JobRoute;
 import dev.gyre.stream.routes.JobRoutes;
 import dev.gyre.stream.routes.MountedJob;
@@ -131,8 +132,8 @@ final class RequestHandler implements HttpHandler {
         if (bodyBytes(exchange) != 0 && JobRoutes.mismatch(route).isEmpty()) {
             return RouteReply.problem(
                             RouteReply.TOO_LARGE,
-                            route.method() + " " + path
-                                    + " takes no body: pass parameters in the query, as in /rescale?workers=4")
+                            JobProblem.JOB_REQUEST_INVALID.problem(route.method() + " " + path
+                                    + " takes no body: pass parameters in the query, as in /rescale?workers=4"))
                     .withHeader("Connection", "close");
         }
 
@@ -160,7 +161,7 @@ final class RequestHandler implements HttpHandler {
     private RouteReply awaitIn(Semaphore slots, JobRoute route, String ifFull, String ifLate)
             throws ExecutionException, InterruptedException {
         if (!slots.tryAcquire()) {
-            return RouteReply.problem(RouteReply.UNAVAILABLE, ifFull + ": retry later");
+            return RouteReply.problem(RouteReply.UNAVAILABLE, JobProblem.JOB_QUEUE_FULL.problem(ifFull + ": retry later"));
         }
         try {
             return await(route, ifLate);
@@ -173,7 +174,7 @@ final class RequestHandler implements HttpHandler {
         try {
             return JobRoutes.serve(route, this::named).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            return RouteReply.problem(RouteReply.TIMED_OUT, ifLate);
+            return RouteReply.problem(RouteReply.TIMED_OUT, JobProblem.JOB_REQUEST_TIMED_OUT.problem(ifLate));
         }
     }
 
@@ -182,7 +183,7 @@ final class RequestHandler implements HttpHandler {
                 ? new Outcome.Ok<>(job)
                 : new Outcome.Failed<>(new RpcError(
                         ErrorCode.NOT_SUPPORTED,
-                        "this server has no job of that name, but only \"" + jobName + "\": check the address"));
+                        JobProblem.JOB_NOT_FOUND.problem("this server has no job of that name, but only \"" + jobName + "\": check the address")));
     }
 
     /** Returns the length of the request's body, or {@link Long#MAX_VALUE} if it is not declared. */

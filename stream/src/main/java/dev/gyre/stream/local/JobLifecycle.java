@@ -17,10 +17,10 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,10 +38,6 @@ public final class JobLifecycle {
     /** By worker, the latest notices of its operators. */
     private final ConcurrentSkipListMap<Integer, List<OperatorNotice>> notices = new ConcurrentSkipListMap<>();
 
-    /** By worker, the closing of the sinks that it has opened last, with the failure of their last commit. */
-    private final ConcurrentSkipListMap<Integer, CompletableFuture<Optional<RuntimeException>>> sinks =
-            new ConcurrentSkipListMap<>();
-
     private final MetricsBoard metricsBoard = new MetricsBoard();
     private final Gate gate;
 
@@ -53,6 +49,7 @@ public final class JobLifecycle {
     private volatile boolean wasComplete;
     private volatile boolean hasFailed;
     private volatile @Nullable RuntimeException workerFailure;
+    private final AtomicLong workerFailures = new AtomicLong();
     private volatile Optional<RuntimeException> snapshotFailure = Optional.empty();
 
     /** The decision whether the program may continue from what earlier runs have left. */
@@ -164,22 +161,10 @@ public final class JobLifecycle {
         return snapshotFailure.or(() -> Optional.ofNullable(workerFailure));
     }
 
-    /** Returns a future that completes when the sinks that are open now have been closed, with the first failure of a last commit. */
-    public CompletableFuture<Optional<RuntimeException>> whenSinksClosed() {
-        var all = CompletableFuture.completedFuture(Optional.<RuntimeException>empty());
-        for (var closing : sinks.values()) {
-            all = all.thenCombine(closing, (first, next) -> first.or(() -> next));
-        }
-        return all;
-    }
-
     /** Releases all waiting threads, because the job is being closed. */
     public void close() {
         stopped.abandon();
         completed.abandon();
-        sinks.values()
-                .forEach(
-                        closing -> closing.complete(Optional.of(new IllegalStateException("the job has been closed"))));
     }
 
     /** Fails the job because a worker's thread has ended abruptly. Nothing in this process would start it again. */
@@ -228,16 +213,6 @@ public final class JobLifecycle {
         }
 
         @Override
-        public void sinksOpened(int worker) {
-            sinks.put(worker, new CompletableFuture<>());
-        }
-
-        @Override
-        public void sinksClosed(int worker, Optional<RuntimeException> failure) {
-            Optional.ofNullable(sinks.get(worker)).ifPresent(closing -> closing.complete(failure));
-        }
-
-        @Override
         public void registered() {
             registered.countDown();
         }
@@ -252,15 +227,23 @@ public final class JobLifecycle {
         @Override
         public void failed(RuntimeException failure) {
             PermanentFailure.in(failure)
-                    .ifPresentOrElse(JobLifecycle.this::failPermanently, () -> workerFailure = failure);
+                    .ifPresentOrElse(JobLifecycle.this::failPermanently, () -> {
+                        workerFailure = failure;
+                        workerFailures.incrementAndGet();
+                    });
         }
     }
 
     private final class LeaderWatcher extends WorkerWatcher {
+        /** The number of failures before the last committed snapshot began. All workers took part in that one. */
+        private long failuresOvercome;
+
+        private long failuresBeforeSnapshot;
+
         @Override
         public Optional<Problem> recentFailure() {
             return Optional.ofNullable(workerFailure)
-                    .filter(failure -> !hasFailed)
+                    .filter(failure -> !hasFailed && workerFailures.get() > failuresOvercome)
                     .map(failure -> JobProblem.WORKER_FAILED.problem(
                             "a worker failed, and the job restarted from its last snapshot: " + failure));
         }
@@ -301,7 +284,6 @@ public final class JobLifecycle {
 
         @Override
         public void resumed() {
-            sinks.values().removeIf(CompletableFuture::isDone);
             stopped.reset();
             completed.reset();
         }
@@ -310,6 +292,9 @@ public final class JobLifecycle {
         public void decided(long term, Decision decision) {
             if (decision instanceof Decision.SnapshotCommitted(var snapshot)) {
                 lastSnapshot = Optional.of(snapshot);
+                failuresOvercome = failuresBeforeSnapshot;
+            } else if (decision instanceof Decision.SnapshotBegun) {
+                failuresBeforeSnapshot = workerFailures.get();
             }
             if (isCheckingRestore) {
                 restoreCheck.apply(decision);

@@ -208,6 +208,13 @@ public final class WorkerMonitor {
         }
     }
 
+    /** Drops the warnings that {@link #end} has kept. */
+    public void dropWarnings() {
+        if (!latest.warnings().isEmpty()) {
+            publish(MetricsReport.of(latest.sources(), List.of()), closed);
+        }
+    }
+
     private void publishCounts(Current worker, Measurements measured, List<Warning> warnings) {
         var unread = new SourceSample(0, 0, Lag.UNKNOWN, List.of());
         var statuses = worker.stages.sources().stream()

@@ -1,6 +1,7 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.operator.NoticeSource;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The sinks of a worker that a suspension has stopped, for as long as they are committing the output of its last snapshot. No
@@ -34,6 +36,9 @@ final class DrainingSinks {
         // What a sink says about its present state will soon be out of date, unlike its counts of records.
         lastingNotices.removeIf(one -> one.notice().count() == 0
                 && sinks.stream().anyMatch(sink -> sink.name().equals(one.operator())));
+        // No watermark waits for a partition any more.
+        lastingNotices.replaceAll(one -> new OperatorNotice(
+                one.operator(), new NoticeSource.Notice(one.notice().count(), one.notice().problem())));
         this.sinceNanos = nowNanos;
     }
 
@@ -53,11 +58,24 @@ final class DrainingSinks {
                     .<RuntimeException>map(permanent -> permanent)
                     .orElse(e);
             failure = failure.or(() -> Optional.of(cause));
-            lastingNotices.add(notice(
-                    sink,
-                    OperatorProblem.SINK_COMMIT_FAILED.problem("has failed to commit its last output: " + cause.getMessage() + ". Resume the job to try again")));
+            lastingNotices.add(failureOf(sink.name(), cause));
             return true;
         }
+    }
+
+    /** Returns the notices of a worker whose last commit has thrown at once, so that no sink is left to wait for. */
+    static List<OperatorNotice> noticesAfter(RuntimeException thrown, List<OperatorNotice> lastNotices) {
+        var sink = OperatorFailure.in(thrown)
+                .map(OperatorFailure::operator)
+                .or(() -> PermanentFailure.in(thrown).map(PermanentFailure::operator))
+                .orElse("sink");
+        var counts = lastNotices.stream().filter(one -> one.notice().count() > 0);
+        return Stream.concat(counts, Stream.of(failureOf(sink, thrown))).toList();
+    }
+
+    private static OperatorNotice failureOf(String sink, RuntimeException cause) {
+        var text = "has failed to commit its last output: " + cause.getMessage() + ". Resume the job to try again";
+        return new OperatorNotice(sink, new NoticeSource.Notice(0, OperatorProblem.SINK_COMMIT_FAILED.problem(text)));
     }
 
     /** Returns the failure of the first sink that has had one. */

@@ -10,6 +10,7 @@ import dev.gyre.core.Service;
 import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.Request;
+import dev.gyre.stream.node.JobMessage.Answered;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 
@@ -81,15 +82,15 @@ public final class JobConsole implements Service<JobControl, Void> {
 
     /** Submits {@code request}, and replies to {@code message} with {@code done} or with an error. */
     private void submit(Request request, JobControl done, Message<JobControl> message) {
-        Outcomes.reply(node.network(), message, job.ask(request), answer -> reply(answer, done, message));
+        Outcomes.reply(node.network(), message, job.submit(request), answer -> reply(answer, done, message));
     }
 
-    private void reply(Answer answer, JobControl done, Message<JobControl> message) {
-        switch (answer) {
-            case Answer.Done answered -> node.network().reply(message, done);
-            case Answer.Refused(var id, var reason) ->
-                node.network().reply(message, ErrorCode.PRECONDITION_FAILED, reason);
-            case Answer.Failed(var id, var reason) -> node.network().reply(message, ErrorCode.ABORT, reason);
+    private void reply(Answered answered, JobControl done, Message<JobControl> message) {
+        switch (answered.answer()) {
+            case Answer.Done carriedOut -> node.network().reply(message, done);
+            case Answer.Refused refused ->
+                node.network().reply(message, new RpcError(ErrorCode.PRECONDITION_FAILED, answered.reason().orElseThrow()));
+            case Answer.Failed failed -> node.network().reply(message, new RpcError(ErrorCode.ABORT, answered.reason().orElseThrow()));
             case Answer.Elsewhere(var id) ->
                 throw new IllegalStateException("request " + id + " ended without an outcome");
             case Answer.Standing standing ->

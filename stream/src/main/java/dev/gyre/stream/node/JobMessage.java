@@ -99,6 +99,8 @@ public sealed interface JobMessage {
         public static Answered of(String request, Outcome<Answered> outcome) {
             return switch (outcome) {
                 case Outcome.Ok<Answered>(var answered) -> answered;
+                case Outcome.Failed<Answered>(var error) when !error.problem().code().equals(Problem.UNCLASSIFIED) ->
+                    failed(request, error.problem());
                 case Outcome.Failed<Answered>(var error) ->
                     failed(request, JobProblem.JOB_REQUEST_UNDELIVERED.problem(error.text()));
                 case Outcome.Unknown<Answered> unknown -> new Answered(new Answer.Elsewhere(request));
@@ -113,6 +115,30 @@ public sealed interface JobMessage {
                 case Answer.Failed failed -> Optional.of(new Problem(code, failed.reason()));
                 default -> Optional.empty();
             };
+        }
+    }
+
+    /** The question whether the receiver's sinks have committed the output of the snapshot that suspended the job. */
+    @Requires(Role.MEMBER)
+    record JobLastCommit(long snapshot) implements JobMessage {}
+
+    /**
+     * The reply to {@link JobLastCommit}.
+     *
+     * @param failure why the commit has failed, if it has
+     */
+    record JobLastCommitOk(Progress progress, Optional<String> failure) implements JobMessage {
+        /** The states of a worker's last commit. */
+        public enum Progress {
+            PENDING,
+            /** The sinks have finished, or one has failed. */
+            ENDED,
+            /** The worker was closed before its sinks had finished, or its process has restarted. */
+            UNKNOWN
+        }
+
+        static JobLastCommitOk of(Progress progress) {
+            return new JobLastCommitOk(progress, Optional.empty());
         }
     }
 

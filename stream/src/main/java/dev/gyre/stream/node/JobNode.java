@@ -32,6 +32,7 @@ import dev.gyre.stream.control.ControlInput.ProposalOutcome;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Coordinator;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Savepoint;
@@ -122,6 +123,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
 
         /** Pending client requests are due for a retry. */
         record Pursue() implements Signal {}
+
+        /** The pause before an action has passed. */
+        record Deferred(Runnable action) implements Signal {}
 
         /** An event of the job's Raft group. */
         record Decided(RaftEvent<ControlEntry> event) implements Signal {}
@@ -285,6 +289,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 beginWhenCaughtUp();
                 reconcileMembers();
                 supervisor.tick();
+                if (!state.isAlive(deployment.workerId())) {
+                    coordinator.showFinding(Optional.empty()); // the leader updates only those of live workers
+                }
                 monitor.found(findings());
                 monitor.tick();
                 snapshotWatch.tick(node.nowNanos());
@@ -301,6 +308,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 deployment.updateReadiness(supervisor);
                 coordinate(new ControlInput.Tick());
             }
+            case Event.Signal(Signal.Deferred(var action)) -> action.run();
             case Event.Signal(Signal.Due()) -> coordinate(new ControlInput.Tick());
             case Event.Signal(Signal.Pursue()) -> {
                 isRetryScheduled = false;
@@ -347,14 +355,20 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                         .whenDone(answer -> node.network().reply(message, answer.orThrow()));
             case JobMessage.JobSnapshotInUse(long snapshot) ->
                 coordinator.keep(snapshot, node.nowNanos() + SavepointWriter.LEASE.toNanos());
+            case JobMessage.JobLastCommit(long snapshot) ->
+                node.network().reply(message, supervisor.lastCommit(snapshot));
+            case JobMessage.JobLastCommitOk reply -> throw notARequest();
             case JobMessage.ForJob envelope -> throw envelope.undeliverable();
-            case JobMessage.Answered answered ->
-                throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, and cannot be sent as a request");
+            case JobMessage.Answered reply -> throw notARequest();
             case JobMessage.Woken() -> {
                 settings.onWoken().run();
                 wake();
             }
         }
+    }
+
+    private static RpcError notARequest() {
+        return new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, and cannot be sent as a request");
     }
 
     /**
@@ -407,8 +421,27 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             return Promise.of(new Outcome.Ok<>(new Answered(status(request.id()).standing())));
         }
         var promise = requests.add(request, node.nowNanos());
+        var answer = request instanceof Request.Suspend ? afterLastCommit(promise) : promise;
         retryRequests();
-        return promise;
+        return answer;
+    }
+
+    /** Delays the answer to a suspension until the sinks have committed the output of its snapshot. */
+    private Promise<Answered> afterLastCommit(Promise<Answered> logged) {
+        var before = suspendedAt();
+        return logged.then(outcome -> {
+            var now = suspendedAt();
+            if (now.isPresent() && outcome instanceof Outcome.Ok<Answered>(Answered(Answer.Done done, var problem))) {
+                return new SuspensionWait(node, state, deployment.nodes(), now.equals(before)).confirm(done);
+            }
+            return Promise.of(outcome);
+        });
+    }
+
+    /** Returns the snapshot at which the job is suspended, unless it runs or a failure has stopped it. */
+    private Optional<CommittedSnapshot> suspendedAt() {
+        return state.lastCommitted()
+                .filter(last -> state.phase() == JobPhase.SUSPENDED && state.stoppedBy().isEmpty());
     }
 
     /** Returns the reader of the job's committed state. */
@@ -520,10 +553,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         var known = deployment.nodes();
         for (var name : names) {
             if (!known.contains(name)) {
-                return new Outcome.Failed<>(new RpcError(
-                        hasQuorum() ? ErrorCode.NODE_NOT_FOUND : ErrorCode.TEMPORARILY_UNAVAILABLE,
-                        name + " is not a node of this job as " + node.nodeId() + " knows it: "
-                                + deployment.adviceOnUnknownNode()));
+                var text = name + " is not a node of this job as " + node.nodeId() + " knows it: "
+                        + deployment.adviceOnUnknownNode();
+                return new Outcome.Failed<>(hasQuorum()
+                        ? new RpcError(ErrorCode.NODE_NOT_FOUND, JobProblem.WORKER_UNAVAILABLE.problem(text))
+                        : new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, JobProblem.JOB_LEADER_UNREACHABLE.problem(text)));
             }
         }
         return new Outcome.Ok<>(names.stream().map(known::indexOf).distinct().toList());

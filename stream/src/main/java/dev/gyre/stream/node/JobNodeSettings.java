@@ -133,12 +133,6 @@ public record JobNodeSettings(
         /** Called when the job has completed or has been suspended. */
         default void stopped(boolean isComplete) {}
 
-        /** Called when the worker has opened its sinks. */
-        default void sinksOpened(int worker) {}
-
-        /** Called when it has closed them, with the failure of their commit after a suspension. */
-        default void sinksClosed(int worker, Optional<RuntimeException> failure) {}
-
         /** Called when a completed or suspended job has been resumed. */
         default void resumed() {}
 

@@ -12,6 +12,7 @@ import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
+import dev.gyre.stream.control.JobProblem;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -44,8 +45,8 @@ public final class JobRouter<M> implements Service<M, Runnable> {
         default RpcError undeliverable() {
             return new RpcError(
                     ErrorCode.NOT_SUPPORTED,
-                    "there is no job \"" + job()
-                            + "\" at this node, which has no named jobs: send the request without naming one");
+                    JobProblem.JOB_NOT_FOUND.problem("there is no job \"" + job()
+                            + "\" at this node, which has no named jobs: send the request without naming one"));
         }
     }
 
@@ -115,8 +116,8 @@ public final class JobRouter<M> implements Service<M, Runnable> {
             var problem = name.equals(DEFAULT) ? " has no default job" : " has no job \"" + name + "\"";
             throw new RpcError(
                     ErrorCode.NOT_SUPPORTED,
-                    node.nodeId() + problem + ": name one of "
-                            + jobs.tailMap(DEFAULT, false).keySet());
+                    JobProblem.JOB_NOT_FOUND.problem(node.nodeId() + problem + ": name one of "
+                            + jobs.tailMap(DEFAULT, false).keySet()));
         }
         return job;
     }
@@ -158,6 +159,11 @@ public final class JobRouter<M> implements Service<M, Runnable> {
         @Override
         public void reply(Request request, ErrorCode code, String text) {
             network.reply(request, code, text);
+        }
+
+        @Override
+        public void reply(Request request, RpcError error) {
+            network.reply(request, error);
         }
 
         @Override

@@ -6,6 +6,7 @@ import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
@@ -13,6 +14,7 @@ import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftStatus;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.node.MembershipAdminMessage.ChangeGroup;
 import dev.gyre.stream.node.MembershipAdminMessage.GroupMembers;
 import java.time.Duration;
@@ -139,7 +141,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         });
         if (!known.contains(id)) {
             return Promise.of(
-                    failed(ErrorCode.NODE_NOT_FOUND, id + " is not a node of this job: specify one of " + known));
+                    failed(ErrorCode.NODE_NOT_FOUND, JobProblem.WORKER_UNAVAILABLE.problem(id + " is not a node of this job: specify one of " + known)));
         }
         return relieve(id).then(relieved -> inAllGroups(id, true));
     }
@@ -159,12 +161,12 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     /** Adds a node to all groups; see {@link MembershipAdminMessage.AddNode}. */
     public Promise<MembershipAdminMessage> add(String id, Optional<String> address) {
         if (id.isBlank()) {
-            return Promise.of(failed(ErrorCode.MALFORMED_REQUEST, "the id of the node to add is empty"));
+            return Promise.of(failed(ErrorCode.MALFORMED_REQUEST, JobProblem.JOB_REQUEST_INVALID.problem("the id of the node to add is empty")));
         }
         try {
             address.ifPresent(at -> node.peers().introduce(id, at));
         } catch (IllegalArgumentException e) {
-            return Promise.of(failed(ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage())));
+            return Promise.of(failed(ErrorCode.MALFORMED_REQUEST, JobProblem.JOB_REQUEST_INVALID.problem(String.valueOf(e.getMessage()))));
         }
         return inAllGroups(id, false);
     }
@@ -184,7 +186,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         return add(id, Optional.empty())
                 .then(added -> Promise.of(
                         added instanceof Outcome.Failed<MembershipAdminMessage>(var error)
-                                ? failed(ErrorCode.TIMEOUT, id + " was removed, but not added again: " + error.text())
+                                ? failed(ErrorCode.TIMEOUT, JobProblem.NODE_CHANGE_INCOMPLETE.problem(id + " was removed, but not added again: " + error.text()))
                                 : added));
     }
 
@@ -223,12 +225,12 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         return isUnknown
                 ? failed(
                         ErrorCode.TIMEOUT,
-                        "the membership change for " + id + " is incomplete: " + String.join("; ", reasons)
-                                + ". Repeat the request")
+                        JobProblem.NODE_CHANGE_INCOMPLETE.problem("the membership change for " + id + " is incomplete: " + String.join("; ", reasons)
+                                + ". Repeat the request"))
                 : new Outcome.Failed<>(errors.getFirst());
     }
 
-    private static Outcome<MembershipAdminMessage> failed(ErrorCode code, String reason) {
+    private static Outcome<MembershipAdminMessage> failed(ErrorCode code, Problem reason) {
         return Outcome.of(new RpcError(code, reason));
     }
 
@@ -257,7 +259,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
             } else if (isRetriable && node.nowNanos() - deadlineNanos < 0) {
                 node.timers().after(RETRY_DELAY, () -> attempt(change, deadlineNanos, isUnknown, promise));
             } else if (isUnknown && outcome instanceof Outcome.Failed<MembershipAdminMessage>(var error)) {
-                promise.complete(new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, error.text())));
+                promise.complete(new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, error.problem())));
             } else {
                 promise.complete(outcome);
             }
@@ -271,7 +273,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         }
         return failed(
                 isUnknown ? ErrorCode.TIMEOUT : ErrorCode.TEMPORARILY_UNAVAILABLE,
-                node.nodeId() + " is not a member of this job: send the request to a node that is");
+                JobProblem.JOB_LEADER_UNREACHABLE.problem(node.nodeId() + " is not a member of this job: send the request to a node that is"));
     }
 
     /**
@@ -288,8 +290,8 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         if (leader.isEmpty()) {
             return Promise.of(failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    "no leader of the group " + change.group() + " is known at " + node.nodeId()
-                            + ": retry when a majority of its voters is running"));
+                    JobProblem.JOB_LEADER_UNREACHABLE.problem("no leader of the group " + change.group() + " is known at " + node.nodeId()
+                            + ": retry when a majority of its voters is running")));
         }
         return leader.get().equals(node.nodeId())
                 ? change(change)
@@ -306,7 +308,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         if (members.isEmpty()) {
             return Promise.of(failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    node.nodeId() + " has restarted, and has not opened the group " + change.group() + " yet"));
+                    JobProblem.JOB_STATE_UNKNOWN.problem(node.nodeId() + " has restarted, and has not opened the group " + change.group() + " yet")));
         }
         // A change that seems to be made already is submitted too. The group refuses it for good only once it is
         // committed.

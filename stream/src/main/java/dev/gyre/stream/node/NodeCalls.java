@@ -3,8 +3,10 @@ package dev.gyre.stream.node;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.lookup.StateQueries;
 import java.time.Duration;
 import java.util.Set;
@@ -53,13 +55,13 @@ final class NodeCalls {
     /** Runs {@code action} on the node's thread, as an event of its own. */
     <T> CompletableFuture<Outcome<T>> submit(Duration timeout, Supplier<Promise<T>> action) {
         var outcome = new CompletableFuture<Outcome<T>>();
-        var closed = new RpcError(ErrorCode.ABORT, "the job is closed");
+        var closed = new RpcError(ErrorCode.ABORT, JobProblem.JOB_CLOSED.problem("the job is closed"));
         Runnable abort = () -> outcome.complete(givenUp(closed));
         pending.add(abort);
         if (isClosed || pending.size() > StateQueries.MAX_PENDING) {
             pending.remove(abort);
             var overloaded =
-                    unavailable(StateQueries.MAX_PENDING + " " + kind + " are already in progress: retry later");
+                    unavailable(JobProblem.JOB_QUEUE_FULL.problem(StateQueries.MAX_PENDING + " " + kind + " are already in progress: retry later"));
             return CompletableFuture.completedFuture(new Outcome.Failed<>(isClosed ? closed : overloaded));
         }
 
@@ -71,14 +73,14 @@ final class NodeCalls {
         if (Thread.currentThread().equals(nodeThread)) {
             return outcome;
         }
-        var late = unavailable("the job did not answer within " + timeout.toSeconds()
-                + " seconds: a function, source or sink may be blocking its node; a thread dump shows where");
+        var late = unavailable(JobProblem.JOB_REQUEST_TIMED_OUT.problem("the job did not answer within " + timeout.toSeconds()
+                + " seconds: a function, source or sink may be blocking its node; a thread dump shows where"));
         return outcome.completeOnTimeout(givenUp(late), timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .thenApplyAsync(Function.identity());
     }
 
-    private static RpcError unavailable(String text) {
-        return new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, text);
+    private static RpcError unavailable(Problem problem) {
+        return new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, problem);
     }
 
     private <T> Outcome<T> givenUp(RpcError error) {

@@ -5,7 +5,6 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.stream.control.Answer;
-import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.stream.handle.JobStatus;
@@ -145,7 +144,7 @@ public final class NodeHandle implements JobHandle {
         return change(TIMEOUT, id -> switch (job.numbersOf(names)) {
             case Outcome.Ok<List<Integer>>(var workers) -> pursue(new Request.RescaleOnto(id, workers));
             case Outcome.Failed<List<Integer>>(var error) ->
-                Promise.of(new Outcome.Ok<>(Answered.refused(id, JobProblem.WORKER_UNAVAILABLE.problem(error.text()))));
+                Promise.of(new Outcome.Ok<>(Answered.refused(id, error.problem())));
             case Outcome.Unknown<List<Integer>>(var error) -> Promise.of(new Outcome.Unknown<>(error));
         });
     }

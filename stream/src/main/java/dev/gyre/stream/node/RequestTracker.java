@@ -6,6 +6,7 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.control.ControlState;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.RequestState;
 import dev.gyre.stream.node.JobMessage.Answered;
@@ -72,8 +73,8 @@ final class RequestTracker {
         if (pending.size() >= MAX_PENDING) {
             entry.promise.complete(new Outcome.Failed<>(new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    request.id() + " was rejected: " + MAX_PENDING
-                            + " requests are already pending at this node; retry later")));
+                    JobProblem.JOB_QUEUE_FULL.problem(request.id() + " was rejected: " + MAX_PENDING
+                            + " requests are already pending at this node; retry later"))));
         } else {
             pending.add(entry);
         }
@@ -119,15 +120,15 @@ final class RequestTracker {
         if (entry.receiver.isEmpty() && age >= LEADER_TIMEOUT.toNanos()) {
             return Optional.of(new Outcome.Failed<>(new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    entry.request.id() + " was not started: for " + LEADER_TIMEOUT
-                            + " this node has known no leader; retry when a majority of the voters is running")));
+                    JobProblem.JOB_LEADER_UNREACHABLE.problem(entry.request.id() + " was not started: for " + LEADER_TIMEOUT
+                            + " this node has known no leader; retry when a majority of the voters is running"))));
         }
         return age < TIMEOUT.toNanos()
                 ? Optional.empty()
                 : Optional.of(new Outcome.Unknown<>(new RpcError(
                         ErrorCode.TIMEOUT,
-                        entry.request.id() + " has no outcome after " + TIMEOUT
-                                + ", and may still be carried out: check the job's status")));
+                        JobProblem.JOB_REQUEST_TIMED_OUT.problem(entry.request.id() + " has no outcome after " + TIMEOUT
+                                + ", and may still be carried out: check the job's status"))));
     }
 
     /** Removes the request before completing it, because a callback may submit the next one. */

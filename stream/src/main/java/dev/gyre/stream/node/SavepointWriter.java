@@ -252,8 +252,9 @@ final class SavepointWriter {
                 var text = "the savepoint in " + folder.place() + " is incomplete: " + error.text() + ". Delete the folder";
                 end(Answered.failed(id, JobProblem.SAVEPOINT_INCOMPLETE.problem(text)));
             } else {
-                var code = inUse.isPresent() ? JobProblem.SAVEPOINT_LOCATION_UNUSABLE : JobProblem.JOB_REQUEST_UNDELIVERED;
-                end(Answered.refused(id, code.problem(error.text())));
+                // Before it has a snapshot, the error is that of the request for one.
+                var problem = inUse.isPresent() ? JobProblem.SAVEPOINT_LOCATION_UNUSABLE.problem(error.text()) : error.problem();
+                end(Answered.refused(id, problem));
             }
         }
 

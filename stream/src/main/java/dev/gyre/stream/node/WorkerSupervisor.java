@@ -26,6 +26,8 @@ import dev.gyre.stream.control.Report;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.monitor.WorkerMonitor;
+import dev.gyre.stream.node.JobMessage.JobLastCommitOk;
+import dev.gyre.stream.node.JobMessage.JobLastCommitOk.Progress;
 import dev.gyre.stream.node.JobNode.Signal;
 import dev.gyre.stream.state.HeapWatch;
 import dev.gyre.stream.state.NonInlinedCall;
@@ -91,6 +93,11 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
 
     private @Nullable Worker worker;
     private @Nullable DrainingSinks draining;
+
+    /** The snapshot of the latest suspension whose commit has ended at this node, and the failure of that commit. */
+    private long drainedSnapshot;
+
+    private Optional<String> drainFailure = Optional.empty();
 
     /** What the current worker has thrown. */
     private Optional<RuntimeException> thrown = Optional.empty();
@@ -320,11 +327,12 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
         }
         programCheck
                 .obstacle()
+                .filter(why -> state.isAlive(id()))
                 .ifPresent(why -> findings.add(
                         JobProblem.SNAPSHOT_LOCATION_UNUSABLE.problem("node " + node.nodeId() + " gets no work until it can use its location of snapshots: " + why)));
         restoringSinceNanos.ifPresent(since -> {
             var elapsed = Duration.ofNanos(node.nowNanos() - since);
-            if (elapsed.compareTo(NOTABLE_RESTORE) >= 0) {
+            if (elapsed.compareTo(NOTABLE_RESTORE) >= 0 && !reports.hasFailed()) {
                 findings.add(JobProblem.RESTORE_SLOW.problem("node " + node.nodeId() + " has been restoring its state from a snapshot for "
                         + elapsed.toSeconds() + " s, and processes no records until it is done"));
             }
@@ -403,9 +411,16 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
     /** Closes the worker, if there is one, and discards its state. */
     void closeWorker() {
         closeWorker(current -> {
+            var lastNotices = current.notices();
             current.close();
+            if (state.phase() != JobPhase.COMPLETE) {
+                notices.keepCounts();
+            }
             // A sink may fail between the commit of a suspension's snapshot and the decision that stops the worker.
-            settings.watcher().sinksClosed(id(), thrown.filter(failure -> state.phase() == JobPhase.SUSPENDED));
+            if (state.phase() == JobPhase.SUSPENDED && thrown.isPresent()) {
+                lastCommitEnded(thrown);
+                notices.update(DrainingSinks.noticesAfter(thrown.get(), lastNotices));
+            }
         });
     }
 
@@ -426,6 +441,9 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
 
     /** Fails the generation after a Raft snapshot was installed, because the worker may have missed decisions. */
     void controlStateRestored() {
+        if (state.generation() != generation) {
+            forgetStop();
+        }
         if (hasBegun() && (state.workers().contains(id()) || state.takesPart(id()))) {
             enterGeneration(state.generation());
             failures.lost("this node installed a Raft snapshot, and may have missed decisions");
@@ -516,10 +534,37 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
         }
         if (draining.poll()) {
             draining.failure().ifPresent(settings.watcher()::failed);
+            lastCommitEnded(draining.failure());
             closeDrainingSinks();
         } else {
             steps.scheduleAt(node.nowNanos() + DrainingSinks.POLL_NANOS);
         }
+    }
+
+    private void lastCommitEnded(Optional<RuntimeException> failure) {
+        drainedSnapshot = lastSnapshot();
+        drainFailure = failure.map(cause -> PermanentFailure.in(cause).map(Throwable::getMessage).orElseGet(cause::toString))
+                .map(ReportSender::shortened);
+    }
+
+    private long lastSnapshot() {
+        return state.lastCommitted().map(CommittedSnapshot::snapshot).orElse(0L);
+    }
+
+    /** Returns how far this node's sinks are with the output of a snapshot that has suspended the job. */
+    JobLastCommitOk lastCommit(long snapshot) {
+        if (drainedSnapshot == snapshot) {
+            return new JobLastCommitOk(Progress.ENDED, drainFailure);
+        }
+        boolean isPending = draining != null || (worker != null && lastSnapshot() < snapshot);
+        return JobLastCommitOk.of(isPending ? Progress.PENDING : Progress.UNKNOWN);
+    }
+
+    /** Ends what a suspended or completed job has left at this node, which may get no worker in the next generation. */
+    private void forgetStop() {
+        closeDrainingSinks();
+        notices.keepCounts();
+        monitor.dropWarnings();
     }
 
     private void closeDrainingSinks() {
@@ -528,7 +573,6 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
             draining = null;
             sinks.close();
             notices.update(sinks.notices(node.nowNanos()));
-            settings.watcher().sinksClosed(id(), sinks.failure());
         }
     }
 
@@ -584,7 +628,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
     }
 
     private void start(Decision.GenerationStarted started) {
-        close();
+        closeWorker();
+        forgetStop();
         enterGeneration(started.generation());
         earlyFrames.dropBefore(generation);
         beginTransport(generation);
@@ -762,7 +807,6 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
         var host = new WorkerHost(node::wallClockNanos, () -> node.crossThreadTrigger(this::scheduleStep));
         worker = new Worker(storage.plan(), setup, output, host);
         thrown = Optional.empty();
-        settings.watcher().sinksOpened(id());
         monitor.begin(worker.stages());
         return worker;
     }

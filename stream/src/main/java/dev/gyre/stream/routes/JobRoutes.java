@@ -9,6 +9,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Role;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.metrics.JobMetrics;
 import dev.gyre.stream.monitor.Diagnosis;
@@ -166,7 +167,7 @@ public final class JobRoutes {
         if (route.isEmpty()) {
             var all = ROUTES.stream().map(Route::toString).collect(Collectors.joining(", "));
             return Optional.of(RouteReply.problem(
-                    RouteReply.NOT_FOUND, "no endpoint at " + quote(request.path()) + "; the endpoints are " + all));
+                    RouteReply.NOT_FOUND, JobProblem.JOB_REQUEST_INVALID.problem("no endpoint at " + quote(request.path()) + "; the endpoints are " + all)));
         }
         return wrongMethod(request, route.get().kind.method());
     }
@@ -177,7 +178,7 @@ public final class JobRoutes {
         return method.equals(required) || (method.equals("HEAD") && required.equals("GET"))
                 ? Optional.empty()
                 : Optional.of(RouteReply.problem(
-                                RouteReply.WRONG_METHOD, request.path() + " requires " + required + ", not " + method)
+                                RouteReply.WRONG_METHOD, JobProblem.JOB_REQUEST_INVALID.problem(request.path() + " requires " + required + ", not " + method))
                         .withHeader("Allow", required));
     }
 
@@ -209,7 +210,7 @@ public final class JobRoutes {
                 case Outcome.Unknown<MountedJob>(var error) -> completedFuture(RouteReply.problem(error));
             };
         } catch (BadRequest e) {
-            return completedFuture(RouteReply.problem(RouteReply.BAD_REQUEST, String.valueOf(e.getMessage())));
+            return completedFuture(RouteReply.problem(RouteReply.BAD_REQUEST, JobProblem.JOB_REQUEST_INVALID.problem(String.valueOf(e.getMessage()))));
         }
     }
 

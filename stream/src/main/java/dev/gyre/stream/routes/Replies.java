@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.json.JsonRecords;
@@ -80,7 +81,7 @@ public final class Replies {
                                 problem.has("code")
                                         ? new ErrorCode(problem.path("code").asInt())
                                         : codeOf(reply.status()),
-                                problem.path("reason").asText())));
+                                problemIn(problem, "reason"))));
     }
 
     /** Returns the error that the body of a node's reply is, if it is one. */
@@ -88,8 +89,12 @@ public final class Replies {
         return body.path("type").asText().equals("error")
                 ? Optional.of(new RpcError(
                         new ErrorCode(body.path("code").asInt()),
-                        body.path("text").asText()))
+                        problemIn(body, "text")))
                 : Optional.empty();
+    }
+
+    private static Problem problemIn(JsonNode json, String textField) {
+        return new Problem(json.path("problem").asText(Problem.UNCLASSIFIED), json.path(textField).asText());
     }
 
     private static ErrorCode codeOf(int status) {

@@ -2,12 +2,14 @@ package dev.gyre.stream.routes;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -61,7 +63,7 @@ public record RouteReply(int status, String contentType, String body, SortedMap<
             case Answer.Elsewhere unknown ->
                 problem(
                         TIMED_OUT,
-                        "there is no outcome yet; the request may still be carried out: check the job's status");
+                        JobProblem.JOB_REQUEST_TIMED_OUT.problem("there is no outcome yet; the request may still be carried out: check the job's status"));
         };
     }
 
@@ -76,14 +78,22 @@ public record RouteReply(int status, String contentType, String body, SortedMap<
 
     /** Returns an error of a request that did not reach the job, or that the job did not answer. */
     public static RouteReply problem(int status, String reason) {
-        return json(
-                status,
-                JsonNodeFactory.instance.objectNode().put("type", "problem").put("reason", reason));
+        return problem(status, Problem.unclassified(reason));
+    }
+
+    /** Returns such an error with the code of its cause. */
+    public static RouteReply problem(int status, Problem problem) {
+        return json(status, toJson(problem));
+    }
+
+    private static ObjectNode toJson(Problem problem) {
+        var json = JsonNodeFactory.instance.objectNode().put("type", "problem").put("reason", problem.text());
+        return problem.code().equals(Problem.UNCLASSIFIED) ? json : json.put("problem", problem.code());
     }
 
     /** Returns an error with its code, so that a client can tell it from others that have the same status. */
     public static RouteReply problem(RpcError error) {
-        var json = JsonNodeFactory.instance.objectNode().put("type", "problem").put("reason", error.text());
+        var json = toJson(error.problem());
         return json(statusOf(error), json.put("code", error.code().value()));
     }
 

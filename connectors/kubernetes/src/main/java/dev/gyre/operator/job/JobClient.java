@@ -59,15 +59,15 @@ public final class JobClient implements PeriodicSavepoints.Store {
         if (!source.equals(contact)) {
             status = statusWithQuorum(source);
         }
-        var checking = JobStates.checkingNode(status)
+        var others = JobStates.nodesToAsk(status).stream()
                 .filter(nodes::containsKey)
-                .map(this::noticesOf)
-                .orElse(List.of());
+                .flatMap(node -> noticesOf(node).stream())
+                .toList();
         var members = await("list_nodes", source, at(source).askCluster(message("list_nodes"), QUERY_TIMEOUT));
-        state = JobStates.of(status, members, checking);
+        state = JobStates.of(status, members, others);
     }
 
-    /** Reads the notices of one node. Only the node that checks its program knows what holds it up. */
+    /** Reads the findings of one node. */
     private List<Problem> noticesOf(String node) {
         try {
             return await("status", node, quicklyAt(node).status()).findings();

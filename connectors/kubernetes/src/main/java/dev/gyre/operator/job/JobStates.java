@@ -3,6 +3,7 @@ package dev.gyre.operator.job;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.Problem;
 import dev.gyre.operator.plan.JobState;
+import dev.gyre.stream.control.JobPhase;
 import dev.gyre.stream.node.StatusRecord;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
 final class JobStates {
     private JobStates() {}
 
-    /** Combines the leader's status, its reply to {@code list_nodes}, and the notices of another node. */
+    /** Combines the leader's status, its reply to {@code list_nodes}, and the findings of other nodes. */
     static JobState of(StatusRecord status, JsonNode nodes, List<Problem> otherNotices) {
         var members = new HashSet<String>();
         var groups = nodes.path("groups").valueStream().map(JobStates::members).toList();
@@ -56,12 +57,19 @@ final class JobStates {
                         .toList());
     }
 
-    /** Returns a node whose program is being checked, if there is one. */
-    static Optional<String> checkingNode(StatusRecord status) {
+    /**
+     * Returns the nodes that may have findings which the leader lacks. Only a node that checks its program knows what
+     * holds it up, and only a worker of a suspended job whether its sinks have finished.
+     */
+    static List<String> nodesToAsk(StatusRecord status) {
+        if (status.phase() == JobPhase.SUSPENDED) {
+            return status.aliveNodes();
+        }
         return status.programs().stream()
                 .filter(program -> program.state().equals("checking"))
                 .flatMap(program -> program.nodes().stream())
-                .findFirst();
+                .limit(1)
+                .toList();
     }
 
     private static Set<String> members(JsonNode group) {

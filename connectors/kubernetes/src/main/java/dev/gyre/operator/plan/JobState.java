@@ -1,6 +1,7 @@
 package dev.gyre.operator.plan;
 
 import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,5 +52,13 @@ public record JobState(
     /** Returns findings with their codes, for the message of a condition. */
     public static String describe(List<Problem> findings) {
         return findings.stream().map(Problem::toString).collect(Collectors.joining("; "));
+    }
+
+    /** Returns why the output of a suspension is not committed, if it is not. */
+    Optional<String> uncommittedOutput() {
+        return findings.stream()
+                .filter(one -> one.is(OperatorProblem.SINK_COMMIT_PENDING) || one.is(OperatorProblem.SINK_COMMIT_FAILED))
+                .findFirst()
+                .map(Problem::toString);
     }
 }

@@ -78,6 +78,7 @@ public final class Statuses {
                                 + progress.settings().image() + ", until the spec has new ones. The reason is that "
                                 + rejection.reason()));
         var trouble = job.flatMap(JobState::stall)
+                .or(() -> job.flatMap(JobState::uncommittedOutput))
                 .map(stall -> new Summary("NotCommitting", stall))
                 .or(() -> rolledBack);
         var summary = step instanceof Step.Settled ? trouble.orElse(summarize(step)) : summarize(step);

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.Service;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetOptions;
@@ -17,8 +19,10 @@ import dev.gyre.operator.security.Tokens;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.TextFiles;
+import dev.gyre.stream.routes.Connection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,7 +33,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,10 +107,10 @@ class JobClientTest {
         client.rescaleOnto(List.of("n0"));
         assertThatIOException()
                 .isThrownBy(() -> client.rescale(2))
-                .withMessageContaining("the job was not rescaled: cannot rescale to 2");
+                .withMessageContaining(JobProblem.TOO_FEW_WORKERS.id());
         assertThat(client.savepoint(folder.resolve("saved").toString())).isEmpty();
         assertThat(client.savepoint(folder.resolve("saved").toString()))
-                .hasValueSatisfying(reason -> assertThat(reason).contains("exists already"));
+                .hasValueSatisfying(reason -> assertThat(reason).contains(JobProblem.SAVEPOINT_LOCATION_UNUSABLE.id()));
         assertThat(client.deleteSavepoint(folder.resolve("saved").toString())).isEmpty();
         assertThat(folder.resolve("saved")).doesNotExist();
 
@@ -129,5 +135,24 @@ class JobClientTest {
         assertThatIOException()
                 .isThrownBy(() -> connect(new Access(access.authority(), Tokens.generate()), "n0"))
                 .withMessageContaining("status failed at node n0: the token");
+    }
+
+    @Test
+    void savepointIsRequestedAgainWhileAnotherIsWritten() throws Exception {
+        awaitPhase(JobState.Phase.RUNNING);
+        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), node.address().port());
+        var real = new NodeClient(access).to("n0", address);
+        var busy = JsonNodeFactory.instance.objectNode().put("type", "job_route_ok").put("status", 409);
+        busy.put("contentType", "application/json").putObject("headers");
+        busy.put("body", """
+                {"type":"refused","request":"r","reason":"any text","problem":"savepoint-in-progress"}""");
+        Connection connection = (message, timeout) -> message.path("path").asText().equals("/savepoint")
+                ? CompletableFuture.completedFuture(new Outcome.Ok<>(busy))
+                : real.send(message, timeout);
+        var client = JobClient.connect(new TreeMap<>(Map.of("n0", new JobClient.Endpoint(connection, Optional.empty()))));
+
+        assertThatIOException()
+                .isThrownBy(() -> client.savepoint(folder.resolve("saved").toString()))
+                .withMessageContaining(JobProblem.SAVEPOINT_IN_PROGRESS.id());
     }
 }

@@ -1,5 +1,6 @@
 package dev.gyre.operator.plan;
 
+import dev.gyre.core.Problem;
 import dev.gyre.operator.plan.JobState.Phase;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,6 +39,7 @@ final class JobModel {
     final Set<String> members = new TreeSet<>();
     final List<String> workers = new ArrayList<>();
     Phase phase = Phase.RUNNING;
+    List<Problem> findings = List.of();
     boolean rescaling;
     int desiredWorkers;
     long snapshot = 7;
@@ -162,6 +164,6 @@ final class JobModel {
                 attempt,
                 version,
                 stall,
-                List.of());
+                findings);
     }
 }

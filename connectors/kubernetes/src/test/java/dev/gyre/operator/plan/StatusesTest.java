@@ -6,7 +6,9 @@ import static dev.gyre.operator.plan.Statuses.READY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.operator.api.JobStatus;
+import dev.gyre.stream.api.OperatorProblem;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class StatusesTest {
@@ -73,5 +75,18 @@ class StatusesTest {
         world.reconcile();
         assertThat(world.condition(READY)).isEqualTo("False NotCommitting");
         assertThat(world.condition(DEGRADED)).isEqualTo("True NotCommitting");
+    }
+
+    @Test
+    void suspendedJobIsNotReadyUntilItsSinksHaveCommitted() {
+        world.suspend = true;
+        world.job.findings = List.of(OperatorProblem.SINK_COMMIT_PENDING.problem("any text"));
+        world.run();
+        assertThat(world.condition(READY)).isEqualTo("False NotCommitting");
+        assertThat(world.status.notices()).containsExactly("any text [sink-commit-pending]");
+
+        world.job.findings = List.of();
+        world.reconcile();
+        assertThat(world.condition(READY)).isEqualTo("True Suspended");
     }
 }
