@@ -44,7 +44,7 @@ public final class HttpEndpoint implements Endpoint {
             NodeSecurity security,
             ConnectionLog log) {
         this.kind = kind;
-        this.routes = new HttpRoutes(report, security, OriginGuard.of(address), kind == Kind.PROBES);
+        this.routes = new HttpRoutes(report, security, address, kind == Kind.PROBES);
         this.gateway = gateway;
         this.security = security;
         this.log = log;

@@ -5,9 +5,13 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Principal;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Role;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.page.LivePage;
+import dev.gyre.core.page.OriginGuard;
 import dev.gyre.core.security.Authentication;
+import dev.gyre.net.Address;
+import dev.gyre.net.channel.Addresses;
 import dev.gyre.net.security.NodeSecurity;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
@@ -41,12 +45,14 @@ final class HttpRoutes {
     private final NodeReport report;
     private final NodeSecurity security;
     private final OriginGuard guard;
+    private final OriginGuard.Reach reach;
     private final boolean isProbePort;
 
-    HttpRoutes(NodeReport report, NodeSecurity security, OriginGuard guard, boolean isProbePort) {
+    HttpRoutes(NodeReport report, NodeSecurity security, Address address, boolean isProbePort) {
         this.report = report;
         this.security = security;
-        this.guard = guard;
+        this.guard = new OriginGuard(address.host());
+        this.reach = Addresses.resolvesToLoopback(address) ? OriginGuard.Reach.OWN_NAMES : OriginGuard.Reach.ANY_NAME;
         this.isProbePort = isProbePort;
     }
 
@@ -61,11 +67,11 @@ final class HttpRoutes {
             throw new AssertionError("the pattern matches any text");
         }
         var headers = request.headers();
-        var authority = target.group(1) != null ? target.group(1) : headers.get(HttpHeaderNames.HOST, "");
+        var hosts = target.group(1) != null ? List.of(target.group(1)) : headers.getAll(HttpHeaderNames.HOST);
         var path = target.group(2).isEmpty() ? "/" : target.group(2);
-        var refusal = guard.refusal(authority, headers.get(HttpHeaderNames.ORIGIN));
+        var refusal = guard.refusal(request.method().name(), hosts, headers.getAll(HttpHeaderNames.ORIGIN), reach);
         if (refusal.isPresent()) {
-            return reply(HttpReply.error(403, ErrorCode.PERMISSION_DENIED, refusal.get()));
+            return reply(HttpReply.error(403, new RpcError(ErrorCode.PERMISSION_DENIED, refusal.get())));
         }
         if (!isProbePort && path.startsWith(JobRequest.PREFIX + "/")) {
             return HttpUtil.isTransferEncodingChunked(request) || HttpUtil.getContentLength(request, 0L) > 0

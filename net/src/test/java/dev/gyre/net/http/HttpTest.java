@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.net.Address;
@@ -107,14 +108,13 @@ class HttpTest {
         assertThat(answer.statusCode()).isEqualTo(403);
         assertThat(raw("GET /status", "Host: example.com\r\n")).startsWith("HTTP/1.1 403");
         assertThat(raw("GET http://example.com/status", "Host: localhost\r\n")).startsWith("HTTP/1.1 403");
-        assertThat(new OriginGuard("0.0.0.0", false).refusal("example.com", null))
-                .isEmpty();
+        assertThat(answer.body()).contains(NodeProblem.FOREIGN_ORIGIN.id());
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "LOCALHOST:80", "127.0.0.2:80", "[::1]:80", "[::1]", "own-name:80"})
-    void aLoopbackPortAnswersToItsOwnNameAndToAddresses(String authority) {
-        assertThat(new OriginGuard("own-name", true).refusal(authority, null)).isEmpty();
+    @ValueSource(strings = {"", "LOCALHOST:80", "127.0.0.2:80", "[::1]:80", "[::1]"})
+    void aLoopbackPortAnswersToLocalhostAndToAddresses(String authority) throws Exception {
+        assertThat(raw("GET /status", "Host: " + authority + "\r\n")).startsWith("HTTP/1.1 200");
     }
 
     private String raw(String request, String headers) throws Exception {

@@ -4,6 +4,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import dev.gyre.core.page.OriginGuard;
 import dev.gyre.core.security.Authenticator;
 import dev.gyre.core.security.ServerTls;
 import dev.gyre.stream.LocalJob;
@@ -76,7 +77,7 @@ public final class JobServer implements AutoCloseable {
         bound = http.getAddress();
         hostName = bound.getAddress().isAnyLocalAddress() ? "localhost" : address.getHostString();
         var access = new AccessGuard(authenticator, options.authorizer);
-        var routes = new RequestHandler(running, new CrossSiteGuard(address.getHostString()), access, options.timeout);
+        var routes = new RequestHandler(running, new OriginGuard(address.getHostString()), access, options.timeout);
         http.createContext("/", exchange -> {
             threads.received();
             routes.handle(exchange);

@@ -2,6 +2,7 @@ package dev.gyre.stream.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import com.sun.net.httpserver.HttpsExchange;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Principal;
@@ -9,6 +10,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.loop.LogLimiter;
 import dev.gyre.core.loop.LogText;
 import dev.gyre.core.page.LivePage;
+import dev.gyre.core.page.OriginGuard;
 import dev.gyre.core.security.Authentication;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.control.JobProblem;
@@ -21,7 +23,9 @@ import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +48,7 @@ final class RequestHandler implements HttpHandler {
 
     private final MountedJob job;
     private final String jobName;
-    private final CrossSiteGuard guard;
+    private final OriginGuard guard;
     private final AccessGuard access;
     private final LogLimiter logLimiter;
     private final Duration timeout;
@@ -56,7 +60,7 @@ final class RequestHandler implements HttpHandler {
      *
      * @param timeout how long a request waits for the job
      */
-    RequestHandler(LocalJob running, CrossSiteGuard guard, AccessGuard access, Duration timeout) {
+    RequestHandler(LocalJob running, OriginGuard guard, AccessGuard access, Duration timeout) {
         this.job = running.mounted();
         this.jobName = running.job().name();
         this.guard = guard;
@@ -75,10 +79,23 @@ final class RequestHandler implements HttpHandler {
         exchange.close();
     }
 
+    private Optional<RouteReply> originRefusal(HttpExchange exchange, Authentication sender) {
+        var reach = OriginGuard.Reach.OWN_NAMES;
+        if (exchange instanceof HttpsExchange) {
+            reach = OriginGuard.Reach.HTTPS_ONLY;
+        } else if (sender instanceof Authentication.Accepted(Principal.Client client)) {
+            reach = OriginGuard.Reach.ANY_NAME;
+        }
+        var hosts = exchange.getRequestHeaders().getOrDefault("Host", List.of());
+        var origins = exchange.getRequestHeaders().getOrDefault("Origin", List.of());
+        return guard.refusal(exchange.getRequestMethod(), hosts, origins, reach)
+                .map(problem -> RouteReply.problem(new RpcError(ErrorCode.PERMISSION_DENIED, problem)));
+    }
+
     private RouteReply reply(HttpExchange exchange) throws IOException {
         try {
             var sender = access.authenticate(exchange);
-            var refusal = guard.refusal(exchange, sender instanceof Authentication.Accepted(Principal.Client client));
+            var refusal = originRefusal(exchange, sender);
             return refusal.isPresent() ? refusal.get() : dispatch(exchange, sender);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -142,7 +142,7 @@ class BadRequestsTest {
             var response = job.send(HttpRequest.newBuilder(job.uri(path))
                     .header("Origin", origin)
                     .POST(HttpRequest.BodyPublishers.noBody()));
-            assertThat(ServedJob.problem(response, 403)).contains("a page of " + origin);
+            assertThat(ServedJob.problem(response, 403)).contains(origin);
         }
     }
 
@@ -168,9 +168,7 @@ class BadRequestsTest {
             strings = {
                 "Host: evil.example\r\n",
                 "Host: localhost.evil.example\r\n",
-                "Host: localhost\r\nHost: evil.example\r\n",
-                "Host:\r\n",
-                ""
+                "Host: localhost\r\nHost: evil.example\r\n"
             })
     void nameThatWasTurnedToThisMachineIsRefused(String host) throws Exception {
         for (var request : new String[] {"GET /status", "GET /graph", "POST /suspend"}) {
@@ -178,6 +176,13 @@ class BadRequestsTest {
                     .startsWith("HTTP/1.1 403 ")
                     .contains("127.0.0.1");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Host:\r\n", ""})
+    void probeThatNamesNoHostIsServed(String host) throws Exception {
+        assertThat(job.raw("GET /status HTTP/1.1\r\n" + host + "Connection: close\r\n\r\n"))
+                .startsWith("HTTP/1.1 200 ");
     }
 
     @Test
