@@ -183,8 +183,7 @@ public final class Joined<K, T, U> {
 
         /**
          * Diverts the late records of the left input to a separate stream, which has no watermarks before the end of
-         * the input. If only one input's late records are diverted, those of the other are dropped without being
-         * counted.
+         * the input. If only one input's late records are diverted, those of the other are dropped and counted.
          *
          * <pre>{@code
          * KeyedStream<Long, String> customers = orders.join(payments)
@@ -371,7 +370,11 @@ public final class Joined<K, T, U> {
             var graph = left.graph();
             boolean keepsLate = lateLeft.isPresent() || lateRight.isPresent();
             BiFunction<?, ?, ?> guarded = errors.wrap(function, GuardedFunctions::join);
-            var factory = bounded.operators.apply(new EventTimeOperator.Settings(name, 0, keepsLate), guarded);
+            var settings = new EventTimeOperator.Settings(name, 0, keepsLate);
+            if (lateLeft.isPresent() != lateRight.isPresent()) {
+                settings = settings.divertingOnly(lateLeft.isPresent() ? 0 : 1);
+            }
+            var factory = bounded.operators.apply(settings, guarded);
             var pairs = graph.join(name, factory, left.withEventTime(name), joined.right.withEventTime(name));
             graph.declare(name, bounded.declaration);
             var vertex = errors.guardJoin(graph, name, pairs);

@@ -23,6 +23,7 @@ import dev.gyre.stream.window.EventTimeOperator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
@@ -285,7 +286,7 @@ public final class Windowed<K, T> {
         Aggregate<?, ?, ?> guarded = stream.errors().wrap(aggregate, Aggregates::guarded);
         var readers = new ResultReaders(stream.graph());
         var settings =
-                new EventTimeOperator.Settings(name, latenessNanos, lateHandler.isPresent(), isOrderFree, readers);
+                new EventTimeOperator.Settings(name, latenessNanos, lateHandler.isPresent() ? Set.of(0) : Set.of(), isOrderFree, readers);
         var factory = definition.operator.apply(settings, guarded);
         var results = splitLate(stream.addStateful(name, factory, stream.partitionedWithEventTime(name)));
         stream.graph().declare(name, WindowDeclarations.withLateness(declaration, latenessNanos));

@@ -40,6 +40,8 @@ class TableJobsTest {
     @TempDir
     Path folder;
 
+    private List<String> lastNotices = List.of();
+
     /** The operators under test. The records of both inputs are their own timestamps, and all have one key. */
     private interface Operators
             extends BiFunction<KeyedStream<Long, Long>, KeyedStream<Long, Long>, KeyedStream<?, ?>> {}
@@ -69,6 +71,7 @@ class TableJobsTest {
         try (var running =
                 LocalJob.start(job, LocalJob.Settings.workers(1).restarts(0).durableIn(folder))) {
             running.awaitComplete();
+            lastNotices = running.fetchStatus().join().orThrow().notices();
             return running.metrics().operators().stream()
                     .filter(operator -> operator.operator().equals("it"))
                     .findFirst()
@@ -94,6 +97,16 @@ class TableJobsTest {
         return pairs.lateLeftTo(late -> label("late left", late))
                 .lateRightTo(late -> label("late right", late))
                 .fullOuter("it", (left, right) -> left.orElse(0L) + "+" + right.orElse(0L));
+    }
+
+    @Test
+    void joinThatDivertsOneInputReportsTheDroppedRecordsOfTheOther() throws InterruptedException {
+        runLate(List.of(1L), List.of(2L, 3L), (left, right) -> left.join(right)
+                .window(TENS)
+                .lateLeftTo(late -> label("late", late))
+                .with("it", Long::sum));
+        assertThat(output).containsExactly("late 1");
+        assertThat(lastNotices).singleElement().asString().startsWith("2 ");
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.mockito.Mockito.inOrder;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.hosted.HostedSourceStage;
 import java.util.ArrayList;
@@ -180,11 +181,11 @@ class PartitionEnumeratorTest {
     @Test
     void sourceIsListedOnlyWhenItCanAnswerAndItsWarningsAreLogged() {
         when(source.canListPartitions()).thenReturn(false, true);
-        when(source.sourceWarnings()).thenReturn(List.of("no answer")).thenReturn(List.of());
+        when(source.sourceFindings()).thenReturn(List.of(OperatorProblem.PARTITION_LISTING_FAILED.problem("no answer"))).thenReturn(List.of());
 
         started(PartitionEnumeratorState.NONE);
 
-        assertThat(warnings).containsExactly("source \"source\": no answer");
+        assertThat(warnings).containsExactly("source \"source\": no answer [partition-listing-failed]");
     }
 
     @Test

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.gyre.core.Problem;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Windows;
@@ -97,7 +99,7 @@ class FollowingTest {
         try (var kit = SourceKit.of(JdbcSource.of(tables.database(), "t", "id", row -> row.getLong(1))
                 .lag(Duration.ZERO))) {
             assertThat(kit.run()).containsExactly(1L);
-            assertThat(kit.warnings()).singleElement().asString().contains("column \"id\" is null");
+            assertThat(kit.findings()).singleElement().returns(OperatorProblem.ORDER_COLUMN_NULL.id(), Problem::code).asString().contains("\"id\"");
         }
     }
 
@@ -128,13 +130,13 @@ class FollowingTest {
                 "CREATE TABLE t (at timestamptz DEFAULT clock_timestamp(), n int)",
                 "INSERT INTO t VALUES (DEFAULT, 1), (now() + interval '1 hour', 2), ('infinity', 3)");
         try (var partition = new OpenPartition<>(source("at"))) {
-            partition.pollUntilWarning("table t has a row with at = infinity, which is ahead of the clock");
+            partition.pollUntilWarning(OperatorProblem.ROW_AHEAD_OF_CLOCK, "at = infinity");
             tables.run("INSERT INTO t (n) VALUES (4)");
             partition.pollUntilCount(2);
             tables.run("UPDATE t SET at = DEFAULT WHERE n IN (2, 3)");
             partition.pollUntilCount(4);
             assertThat(partition.values).startsWith(1L, 4L).containsExactlyInAnyOrder(1L, 2L, 3L, 4L);
-            assertThat(partition.reader.partitionWarnings()).isEmpty();
+            assertThat(partition.reader.partitionFindings()).isEmpty();
         }
     }
 
@@ -144,8 +146,8 @@ class FollowingTest {
         try (var local = new OpenPartition<>(source("at"));
                 var utc = new OpenPartition<>(source("at").maxAhead(Duration.ZERO))) {
             local.pollUntilCount(1);
-            utc.pollUntilWarning("ahead of the clock");
-            assertThat(local.reader.partitionWarnings()).isEmpty();
+            utc.pollUntilWarning(OperatorProblem.ROW_AHEAD_OF_CLOCK, "table t");
+            assertThat(local.reader.partitionFindings()).isEmpty();
             assertThat(utc.values).isEmpty();
         }
     }
@@ -156,15 +158,14 @@ class FollowingTest {
         try (var partition = new OpenPartition<>(source("n"))) {
             partition.pollUntilCaughtUp();
             tables.run("TRUNCATE t RESTART IDENTITY; INSERT INTO t DEFAULT VALUES");
-            partition.pollUntilWarning("table t has been read up to n = 5, but its greatest value is 1");
+            partition.pollUntilWarning(OperatorProblem.POSITION_BEYOND_TABLE, "n = 5");
             tables.run("INSERT INTO t DEFAULT VALUES");
-            partition.pollUntilWarning("its greatest value is 2");
+            partition.pollUntilWarning(OperatorProblem.POSITION_BEYOND_TABLE, " 2");
             tables.run("INSERT INTO t SELECT FROM generate_series(3, 6)");
             partition.pollUntilCount(6);
-            assertThat(partition.reader.partitionWarnings())
+            assertThat(partition.reader.partitionFindings())
                     .singleElement()
-                    .asString()
-                    .contains("rows that were skipped");
+                    .returns(OperatorProblem.TABLE_REFILLED.id(), Problem::code);
         }
     }
 
@@ -278,11 +279,11 @@ class FollowingTest {
             partition.pollUntilCaughtUp();
             other.setAutoCommit(false);
             statement.execute("LOCK TABLE t");
-            partition.pollUntilWarning("table t has not answered a query for");
+            partition.pollUntilWarning(OperatorProblem.SOURCE_QUERY_SLOW, "table t");
             assertThat(partition.reader.statusAfterPoll()).isEqualTo(ReadStatus.UNREACHABLE);
             other.commit();
             partition.pollUntilCaughtUp();
-            assertThat(partition.reader.partitionWarnings()).isEmpty();
+            assertThat(partition.reader.partitionFindings()).isEmpty();
         }
     }
 

@@ -3,6 +3,8 @@ package dev.gyre.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.testing.SourceKit;
@@ -52,7 +54,7 @@ class JdbcSourceTest {
         return resume(source, Map.of()).values();
     }
 
-    private record Run(List<Long> values, Map<String, Object> positions, List<String> warnings) {}
+    private record Run(List<Long> values, Map<String, Object> positions, List<Problem> warnings) {}
 
     private static Run resume(Source<Long> source, Map<String, Object> positions) {
         var run = new Run(new ArrayList<>(), new TreeMap<>(), new ArrayList<>());
@@ -61,7 +63,7 @@ class JdbcSourceTest {
                 partition.pollUntilFinished();
                 run.values().addAll(partition.values);
                 run.positions().put(name, partition.reader.position());
-                run.warnings().addAll(partition.reader.partitionWarnings());
+                run.warnings().addAll(partition.reader.partitionFindings());
             }
         }
         return run;
@@ -108,7 +110,7 @@ class JdbcSourceTest {
         for (int partitions : new int[] {1, 3}) {
             try (var kit = SourceKit.of(source("n").partitions(partitions))) {
                 assertThat(kit.run()).containsExactlyInAnyOrderElementsOf(ids);
-                assertThat(kit.warnings()).isNotEmpty().allMatch(text -> text.contains("n = " + Long.MAX_VALUE));
+                assertThat(kit.findings()).isNotEmpty().allMatch(found -> found.text().contains("n = " + Long.MAX_VALUE));
             }
         }
     }
@@ -123,10 +125,10 @@ class JdbcSourceTest {
                             + " ('1969-12-31 23:59:59.5'), ('2026-03-29 02:30'), ('9999-12-31'), ('infinity'), (NULL)");
             try (var kit = SourceKit.of(source("at"))) {
                 assertThat(kit.run()).as(type).isEqualTo(range(1, 8));
-                assertThat(kit.warnings())
+                assertThat(kit.findings())
                         .satisfiesExactly(
-                                nulls -> assertThat(nulls).contains("is null"),
-                                ahead -> assertThat(ahead).contains("is read up to at = infinity"));
+                                nulls -> assertThat(nulls.code()).isEqualTo(OperatorProblem.ORDER_COLUMN_NULL.id()),
+                                ahead -> assertThat(ahead).returns(OperatorProblem.POSITION_TOO_FAR_AHEAD.id(), Problem::code).asString().contains("at = infinity"));
             }
             assertThat(readOnce(source("at").partitions(3))).as(type).containsExactlyInAnyOrderElementsOf(range(1, 8));
         }
@@ -270,7 +272,7 @@ class JdbcSourceTest {
         tables.run("CREATE TABLE t AS SELECT current_date AS day, 1 AS n");
         var run = resume(source("day"), Map.of());
         assertThat(run.values()).containsExactly(1L);
-        assertThat(run.warnings()).singleElement().asString().contains("rows that are still added with this date");
+        assertThat(run.warnings()).singleElement().returns(OperatorProblem.DATE_STILL_OPEN.id(), Problem::code);
     }
 
     @Test
@@ -331,10 +333,9 @@ class JdbcSourceTest {
         try (var kit = SourceKit.of(source("n"))) {
             kit.checkReplacement(
                     () -> tables.runUnchecked("DROP TABLE t", "CREATE TABLE t AS SELECT generate_series(1, 3) AS n"));
-            assertThat(kit.warnings())
+            assertThat(kit.findings())
                     .singleElement()
-                    .asString()
-                    .contains("table t has been replaced by another table, whose rows up to n = 1 are skipped");
+                    .returns(OperatorProblem.TABLE_REFILLED.id(), Problem::code).asString().contains("table t", "n = 1");
         }
     }
 

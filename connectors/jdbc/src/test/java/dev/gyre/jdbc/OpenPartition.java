@@ -2,6 +2,7 @@ package dev.gyre.jdbc;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
@@ -52,8 +53,8 @@ final class OpenPartition<T> implements Output<T>, AutoCloseable {
         pollUntil(() -> reader.statusAfterPoll() == ReadStatus.CAUGHT_UP);
     }
 
-    void pollUntilWarning(String part) {
-        pollUntil(() -> reader.partitionWarnings().stream().anyMatch(warning -> warning.contains(part)));
+    void pollUntilWarning(OperatorProblem code, String value) {
+        pollUntil(() -> reader.partitionFindings().stream().anyMatch(warning -> warning.is(code) && warning.text().contains(value)));
     }
 
     @Override

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.testing.SinkKit;
 import dev.gyre.stream.testing.SourceKit;
 import dev.gyre.testsupport.Slow;
@@ -166,7 +168,7 @@ class KafkaPropertiesTest {
             assertThat(kit.run()).containsExactly("a", "b");
             Eventually.passes(() -> {
                 kit.commit();
-                assertThat(kit.warnings()).singleElement().asString().contains("not committed", "permission");
+                assertThat(kit.findings()).singleElement().returns(OperatorProblem.OFFSET_COMMIT_FAILED.id(), Problem::code);
             });
         }
     }

@@ -4,6 +4,8 @@ import static dev.gyre.kafka.TestTopic.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.TransientFailure;
@@ -109,10 +111,9 @@ class KafkaSourceContractTest {
         try (var kit = SourceKit.of(source).batch(10)) {
             kit.step();
             assertThat(kit.values()).containsExactly(0L);
-            assertThat(kit.warnings())
+            assertThat(kit.findings())
                     .singleElement()
-                    .asString()
-                    .contains("waits at offset 1, because the registry is down");
+                    .returns(OperatorProblem.DESERIALIZER_WAITING.id(), Problem::code).asString().contains("offset 1", "the registry is down");
             isDown.set(false);
             assertThat(kit.run()).containsExactly(1L);
         }
@@ -132,7 +133,7 @@ class KafkaSourceContractTest {
         topic.write(0, "a");
         try (var kit = SourceKit.of(KafkaSource.topicsLike(TestTopic.servers(), Pattern.compile(topic.name())))) {
             kit.checkDisappearance(topic.name() + "-0", topic::delete);
-            assertThat(kit.warnings()).singleElement().asString().contains(topic.name() + "-0 does not exist");
+            assertThat(kit.findings()).singleElement().returns(OperatorProblem.PARTITION_GONE.id(), Problem::code).asString().contains(topic.name() + "-0");
         }
     }
 

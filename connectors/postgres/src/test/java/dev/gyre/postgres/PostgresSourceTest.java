@@ -3,7 +3,9 @@ package dev.gyre.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Change;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.testing.SourceKit;
@@ -155,15 +157,14 @@ class PostgresSourceTest {
     @Test
     void startWithoutAPositionOnAnExistingSlotCausesAWarning() {
         try (var first = loaded()) {
-            assertThat(first.partition().partitionWarnings()).isEmpty();
+            assertThat(first.partition().partitionFindings()).isEmpty();
         }
         database.awaitFreeSlot();
         try (var second = new Reading<>(database.source(Item.class))) {
             assertThat(second.next(1)).containsExactly(FIRST);
-            assertThat(second.partition().partitionWarnings())
+            assertThat(second.partition().partitionFindings())
                     .singleElement()
-                    .asString()
-                    .contains("existed", "must be emptied");
+                    .returns(OperatorProblem.SLOT_ALREADY_EXISTED.id(), Problem::code);
         }
     }
 
@@ -236,10 +237,9 @@ class PostgresSourceTest {
             database.server().kill();
             try {
                 reading.until(() -> reading.partition().statusAfterPoll() == ReadStatus.UNREACHABLE);
-                assertThat(reading.partition().partitionWarnings())
+                assertThat(reading.partition().partitionFindings())
                         .singleElement()
-                        .asString()
-                        .contains("cannot be read at the moment");
+                        .returns(OperatorProblem.PARTITION_UNREACHABLE.id(), Problem::code);
             } finally {
                 database.server().restart();
             }
@@ -262,15 +262,14 @@ class PostgresSourceTest {
                 // Each retry reaches the server and checks the slot before it finds that the slot is in use.
                 long end = System.nanoTime() + Duration.ofSeconds(1).toNanos();
                 while (System.nanoTime() - end < 0) {
-                    assertThat(partition.partitionWarnings())
+                    assertThat(partition.partitionFindings())
                             .singleElement()
-                            .asString()
-                            .contains("is active");
+                            .returns(OperatorProblem.PARTITION_UNREACHABLE.id(), Problem::code).asString().contains("is active");
                 }
 
                 holder.partition().close();
                 waiting.until(() -> partition.statusAfterPoll() != ReadStatus.UNREACHABLE);
-                assertThat(partition.partitionWarnings()).isEmpty();
+                assertThat(partition.partitionFindings()).isEmpty();
             }
         }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Change;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.connector.ReadAhead;
 import dev.gyre.stream.io.Sinks;
@@ -163,8 +164,8 @@ class SideEffectsTest {
             // This delays the successor's load. Once it streams, the server itself protects the slot.
             Sql.run(application, "BEGIN; SELECT pg_current_xact_id()");
             try (var successor = new Reading<>(source)) {
-                successor.until(() -> successor.partition().partitionWarnings().stream()
-                        .anyMatch(warning -> warning.startsWith("the load")));
+                successor.until(() -> successor.partition().partitionFindings().stream()
+                        .anyMatch(warning -> warning.is(OperatorProblem.SOURCE_AWAITS_TRANSACTIONS)));
                 first.partition().close();
                 Sql.run(application, "COMMIT");
                 assertThat(successor.next(1)).containsExactly(FIRST);

@@ -4,7 +4,7 @@ import dev.gyre.core.Problem;
 
 /**
  * A notice of a sink's writer for the job's status, with its code. For each code, the job adds up the counts of all
- * workers, shows the result as {@code 12 records of "name"} followed by the text, and logs the notice when it appears.
+ * workers, shows the result as {@code 12 records of "name"} followed by the text, and logs the first notice.
  *
  * @param records the number of records concerned since the writer was opened, or 0 if the notice is not about records
  * @param problem the code, and what has happened, such as "were refused and skipped, most recently …"

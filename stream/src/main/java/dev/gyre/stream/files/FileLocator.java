@@ -24,8 +24,8 @@ public final class FileLocator {
     /** The rotated file that the reader has left last, with the size that it had then. */
     private Optional<FoundFile> left = Optional.empty();
 
-    /** The file whose predecessor is missing. */
-    private Optional<FoundFile> afterGap = Optional.empty();
+    /** For each warning that ends with a file, that file. A rotation that renumbers files leaves a gap for a moment. */
+    private final TreeMap<OperatorProblem, FoundFile> causes = new TreeMap<>();
 
     /** Where reading resumes. */
     sealed interface Location {}
@@ -64,14 +64,12 @@ public final class FileLocator {
 
     List<Problem> warnings() {
         left.ifPresent(this::checkForLateWrites);
-        // A rotation that renumbers its files leaves a gap for a moment.
-        if (afterGap.isPresent()
-                && FileStat.at(afterGap.get().path())
-                        .filter(afterGap.get().stat()::mayBe)
-                        .isEmpty()) {
-            afterGap = Optional.empty();
-            warnings.remove(OperatorProblem.ROTATED_FILES_GAP);
-        }
+        causes.forEach((code, file) -> {
+            if (FileStat.at(file.path()).filter(file.stat()::mayBe).isEmpty()) {
+                warnings.remove(code);
+            }
+        });
+        causes.keySet().retainAll(warnings.keySet());
         return warnings.entrySet().stream()
                 .map(warning -> warning.getKey().problem(warning.getValue()))
                 .toList();
@@ -333,14 +331,17 @@ public final class FileLocator {
 
     private List<FoundFile> after(FoundFile file, RotatedFiles files) {
         files.stray(file)
-                .ifPresent(stray -> warnings.put(
+                .ifPresent(stray -> {
+            causes.put(OperatorProblem.ROTATED_FILE_SKIPPED, stray);
+            warnings.put(
                         OperatorProblem.ROTATED_FILE_SKIPPED,
                         stray.path() + " is not read, although it looks like a rotated file of " + path
                                 + ", because it is named differently from " + file.path()
-                                + "; if it is one, read it with another job"));
+                                + "; if it is one, read it with another job");
+        });
         var later = files.after(file);
         files.afterGap(file).ifPresent(next -> {
-            afterGap = Optional.of(next);
+            causes.put(OperatorProblem.ROTATED_FILES_GAP, next);
             warnings.put(
                     OperatorProblem.ROTATED_FILES_GAP,
                     "the numbers of the rotated files of " + path + " show that one is missing before " + next.path()

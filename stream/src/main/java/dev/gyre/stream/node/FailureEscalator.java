@@ -8,6 +8,7 @@ import dev.gyre.stream.checkpoint.UnreadableSnapshot;
 import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.monitor.WorkerMonitor;
 import dev.gyre.stream.operator.FailedRecordSkipper;
+import dev.gyre.stream.transport.UnsendableFrame;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -90,9 +91,8 @@ final class FailureEscalator {
     private Optional<PermanentFailure> classify(RuntimeException thrown) {
         // thrown by the transport: the records cannot be serialized
         if (thrown instanceof IllegalArgumentException unserializable) {
-            var named = String.valueOf(unserializable.getMessage()).split("\"", 3);
             return Optional.of(new PermanentFailure(
-                    named.length == 3 ? named[1] : "records",
+                    UnsendableFrame.operatorOf(unserializable),
                     "cannot be sent to another worker: " + unserializable.getMessage(),
                     unserializable));
         }

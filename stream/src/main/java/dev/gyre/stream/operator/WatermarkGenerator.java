@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operator that assigns timestamps and generates watermarks, after each batch rather than after each record.
@@ -62,7 +63,9 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     /** The result of the {@link TimeUnitCheck}, which is made on the first record. */
     private Optional<String> unitWarning = Optional.empty();
 
-    private boolean isUnitChecked;
+    /** The partition of the first record. The warning ends when its timestamps have become plausible. */
+    private @Nullable Progress unitCheckedIn;
+
     private long late;
     private final Tally droppedLate = new Tally();
     private final Tally droppedEarly = new Tally();
@@ -192,8 +195,8 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
      * @return whether the record stays in the stream
      */
     private boolean admit(Progress partition, long time) {
-        if (!isUnitChecked) {
-            isUnitChecked = true;
+        if (unitCheckedIn == null) {
+            unitCheckedIn = partition;
             unitWarning = bounds.unit().warning(time);
             raiseLateThrough(); // without partitions, no event precedes the first batch
         }
@@ -419,6 +422,10 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     @Override
     public Optional<Notice> notice() {
         var slowest = slowest(partitions, nowNanos);
+        long latest = unitCheckedIn == null ? NO_TIME : unitCheckedIn.latest;
+        if (unitWarning.isPresent() && latest != NO_TIME && bounds.unit().warning(latest).isEmpty()) {
+            unitWarning = Optional.empty();
+        }
         return unitWarning.isEmpty() && slowest.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Notice(0, unitWarning.map(OperatorProblem.TIMESTAMP_UNIT_SUSPECT::problem).orElse(OperatorProblem.WATERMARK_WAITING.problem("")), slowest));

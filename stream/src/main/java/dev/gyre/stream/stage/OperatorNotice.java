@@ -3,6 +3,7 @@ package dev.gyre.stream.stage;
 import dev.gyre.core.Problem;
 import dev.gyre.stream.operator.NoticeSource;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * A notice for the job's status, together with the operator that it comes from.
@@ -10,18 +11,34 @@ import java.util.List;
  * @param operator the operator's name; for a watermark generator, the name of its source
  */
 public record OperatorNotice(String operator, NoticeSource.Notice notice) {
-    /** Returns the notice as the status shows it, for the given number of records. */
-    public Problem finding(long count) {
+    /** Returns what the notices that are added up have in common. */
+    public String kind() {
+        var problem = notice.problem();
+        // A SinkNotice has no code, and its contract identifies its kind by the start of its text.
+        boolean hasCode = !problem.code().equals(Problem.UNCLASSIFIED);
+        return operator + " " + (hasCode ? problem.code() : problem.text().split("[,:]", 2)[0]);
+    }
+
+    /** Returns a later notice of the same kind, with the count of this one added. */
+    public OperatorNotice plus(OperatorNotice later) {
+        return new OperatorNotice(
+                operator, new NoticeSource.Notice(notice.count() + later.notice.count(), later.notice.problem()));
+    }
+
+    /** Returns the notice as the status shows it. */
+    public Problem finding() {
+        long count = notice.count();
         return new Problem(
                 notice.problem().code(),
                 (count == 0 ? "" : count + " records of ") + "\"" + operator + "\" " + notice.text());
     }
 
-    /** Returns the notices of one worker as the status shows them. */
+    /** Returns one finding for each kind of notice, with the counts added up. */
     public static List<Problem> findings(List<OperatorNotice> notices) {
-        return notices.stream()
+        var byKind = new TreeMap<String, OperatorNotice>();
+        notices.stream()
                 .filter(one -> !one.notice.text().isEmpty())
-                .map(one -> one.finding(one.notice.count()))
-                .toList();
+                .forEach(one -> byKind.merge(one.kind(), one, OperatorNotice::plus));
+        return byKind.values().stream().map(OperatorNotice::finding).toList();
     }
 }

@@ -1,10 +1,12 @@
 package dev.gyre.stream.testing;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Scenario;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
@@ -161,6 +163,18 @@ public final class JobKit<T> {
             });
         });
         return fast.output;
+    }
+
+    /**
+     * Runs the job once without faults, and returns the notices that its operators and sinks have at the end, such as
+     * the number of records that were skipped. Their codes are those of {@link OperatorProblem}, or a connector's own.
+     * For the warnings of a source, see {@link SourceKit#findings}.
+     *
+     * @throws AssertionError if the job does not complete
+     * @since 0.4.0
+     */
+    public List<Problem> findings() {
+        return undisturbed(InputPace.unlimited()).run.findings();
     }
 
     private record Trial<T>(SimulatedJob run, Supplier<List<T>> output) {}

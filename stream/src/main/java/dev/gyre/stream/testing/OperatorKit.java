@@ -1,8 +1,10 @@
 package dev.gyre.stream.testing;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.KeyedStream;
 import dev.gyre.stream.Stream;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Item;
@@ -248,6 +250,16 @@ public final class OperatorKit<T, O> {
                 .filter(Message.Data.class::isInstance)
                 .map(data -> (O) ((Message.Data) data).value())
                 .toList();
+    }
+
+    /**
+     * Returns the notices that the operators have had so far, such as the number of late records that they have
+     * dropped. Their codes are those of {@link OperatorProblem}.
+     *
+     * @since 0.4.0
+     */
+    public List<Problem> findings() {
+        return chain.findings();
     }
 
     /** Collects the output of the last operator. */

@@ -1,16 +1,23 @@
 package dev.gyre.stream.testing;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.graph.Vertex;
+import dev.gyre.stream.operator.AbstractWatermarkGenerator;
 import dev.gyre.stream.operator.FailedRecordSkipper;
 import dev.gyre.stream.operator.FanOut;
 import dev.gyre.stream.operator.KeyedStateOperator;
+import dev.gyre.stream.operator.NoticeSource;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.Stateless;
+import dev.gyre.stream.stage.OperatorNotice;
 import dev.gyre.stream.state.GroupStates;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The operator chain of one stage, which can be replaced by a new chain that is restored from the old one's state. */
 final class RestartableStageChain {
@@ -20,6 +27,12 @@ final class RestartableStageChain {
     private final Operator end;
     private List<KeyedStateOperator<?>> keyedOperators = new ArrayList<>();
     private Operator head;
+
+    /** The current operators that may have notices, with their names. */
+    private final List<Map.Entry<String, NoticeSource>> noticeSources = new ArrayList<>();
+
+    /** The notices of the operators that have been replaced, by name and code. */
+    private TreeMap<String, OperatorNotice> earlierNotices = new TreeMap<>();
 
     RestartableStageChain(Vertex root, int me, Assignment assignment, Operator end) {
         this.root = root;
@@ -32,6 +45,26 @@ final class RestartableStageChain {
 
     Operator head() {
         return head;
+    }
+
+    /** Returns all notices so far, with their counts added up over the restarts. */
+    List<Problem> findings() {
+        return OperatorNotice.findings(List.copyOf(notices().values()));
+    }
+
+    private TreeMap<String, OperatorNotice> notices() {
+        var all = new TreeMap<>(earlierNotices);
+        for (var source : noticeSources) {
+            var own = new ArrayList<>(source.getValue().notices());
+            if (source.getValue() instanceof AbstractWatermarkGenerator generator) {
+                own.addAll(generator.recordNotices());
+            }
+            for (var notice : own) {
+                var named = new OperatorNotice(source.getKey(), notice);
+                all.merge(named.kind(), named, OperatorNotice::plus);
+            }
+        }
+        return all;
     }
 
     private List<Integer> ownedGroups() {
@@ -47,6 +80,8 @@ final class RestartableStageChain {
     /** Replaces the operators with new ones, passing their keyed state through serialization. */
     void renew(Types types) {
         site = new Vertex.Site(site.worker(), site.groups(), site.backend(), types);
+        earlierNotices = notices();
+        noticeSources.clear();
         var before = keyedOperators;
         keyedOperators = new ArrayList<>();
         head = chainAfter(root);
@@ -70,6 +105,10 @@ final class RestartableStageChain {
                 if (FailedRecordSkipper.unwrap(operator) instanceof KeyedStateOperator<?> known) {
                     keyedOperators.add(known);
                 }
+                Stream.of(operator, FailedRecordSkipper.unwrap(operator))
+                        .distinct()
+                        .filter(NoticeSource.class::isInstance)
+                        .forEach(source -> noticeSources.add(Map.entry(vertex.name(), (NoticeSource) source)));
                 yield operator;
             }
             case Vertex.Part.Writes sink -> end;

@@ -2,6 +2,7 @@ package dev.gyre.stream.testing;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.link.LinkSettings;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.SimulatedClient;
@@ -18,8 +19,11 @@ import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
+import dev.gyre.stream.stage.OperatorNotice;
 import dev.gyre.stream.transport.TransportMode;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,6 +46,8 @@ final class SimulatedJob {
     private final Supplier<Job> job;
     private final InputPace pace;
     private final SortedMap<String, Long> readByPartition = new TreeMap<>();
+    private final SortedMap<Integer, List<OperatorNotice>> notices = new TreeMap<>();
+    private List<Problem> findings = List.of();
     private long recordsRead;
     private Runnable afterRecord = () -> {};
     private String jobName = "";
@@ -71,6 +77,12 @@ final class SimulatedJob {
                     @Override
                     public void failed(RuntimeException failure) {
                         lastFailure = Optional.of(failure);
+                    }
+
+                    @Override
+                    public Collection<List<OperatorNotice>> shareNotices(int worker, List<OperatorNotice> latest) {
+                        notices.put(worker, latest);
+                        return List.of(latest);
                     }
                 },
                 TransportMode.OverLinks.asBytes(LinkSettings.defaults(), plan, built.types()),
@@ -150,6 +162,7 @@ final class SimulatedJob {
                         status = Optional.of(standing);
                     }
                     if (isIn(JobPhase.COMPLETE) || isIn(JobPhase.SUSPENDED)) {
+                        findings = OperatorNotice.findings(notices.values().stream().flatMap(List::stream).toList());
                         run.finish();
                     } else {
                         run.after(POLL_INTERVAL, () -> poll(run, client, turn + 1));
@@ -159,6 +172,11 @@ final class SimulatedJob {
 
     private boolean isIn(JobPhase phase) {
         return status.filter(known -> known.phase() == phase).isPresent();
+    }
+
+    /** Returns the notices that the operators and sinks of all workers had when the job ended. */
+    List<Problem> findings() {
+        return findings;
     }
 
     String jobName() {

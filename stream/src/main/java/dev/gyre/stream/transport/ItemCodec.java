@@ -34,14 +34,22 @@ final class ItemCodec {
     /** The description of each edge, for error messages. */
     private final List<String> edgeNames = new ArrayList<>();
 
+    private final List<String> senders = new ArrayList<>();
+
     ItemCodec(Plan plan, Types types) {
         this.batches = new BatchCodec(types);
         this.groups = plan.groups();
         for (var stage : plan.stages()) {
             for (int i = 0; i < stage.root().inputs().size(); i++) {
+                senders.add(stage.root().inputs().get(i).name());
                 edgeNames.add("records from " + stage.root().inputs().get(i) + " to " + stage.root());
             }
         }
+    }
+
+    /** Returns the name of the operator whose records an edge carries. */
+    String senderOf(int edge) {
+        return senders.get(edge);
     }
 
     /** Returns the description of an edge, for error messages. */

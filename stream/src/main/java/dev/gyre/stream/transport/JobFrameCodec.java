@@ -114,11 +114,27 @@ public final class JobFrameCodec implements PayloadCodec<Frame> {
             return out.toBytes();
         } catch (CodecException e) {
             throw new CodecException(describe(frame), out.size(), "cannot be sent: " + e.getMessage(), e);
+        } catch (IllegalArgumentException e) {
+            throw new UnsendableFrame(operatorOf(frame), e);
         } finally {
             if (out.size() > MAX_RETAINED_BYTES) {
                 buffers.remove(maxBytes);
             }
         }
+    }
+
+    /** Returns the name of the operator whose values a frame carries, or those of all candidates. */
+    private String operatorOf(Frame frame) {
+        return switch (frame) {
+            case Frame.Channel(var generation, int edge, var item) -> items.senderOf(edge);
+            case Frame.HandOver handOver ->
+                operators.get(handOver.stage()).stream()
+                        .map(operator -> operator.name())
+                        .collect(Collectors.joining("\" or \""));
+            case Frame.Partition partition -> root(partition.stage()).name();
+            case Frame.Left left -> String.join("\" or \"", new TreeMap<>(left.kept()).keySet());
+            default -> UnsendableFrame.UNKNOWN_OPERATOR;
+        };
     }
 
     /** Describes a frame for an error message. */

@@ -19,6 +19,7 @@ import dev.gyre.stream.state.StoreSection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
     private final long delay;
 
     private final Readers readers;
-    private final boolean keepsLate;
+    private final Set<Integer> divertedInputs;
     private long watermark = NO_TIME;
     private long lastForwarded = NO_TIME;
     /** The key groups below this one have already processed the watermark that is being approached. */
@@ -71,6 +72,7 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
     long emitted;
 
     private long late;
+    private long dropped;
     private long lastDroppedTime;
     /** An empty group that is as far in time as any that was re-keyed, so that nothing closed opens again. */
     private @Nullable G furthestMoved;
@@ -159,15 +161,24 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
      *
      * @param name the name under which the state is stored
      * @param lateness how long a window stays open after it has fired, in nanoseconds
-     * @param keepsLate whether late records are emitted as {@link LateRecord}s rather than dropped
+     * @param divertedInputs the inputs whose late records are emitted as {@link LateRecord}s rather than dropped
      * @param isOrderFree whether the application has declared that the order of the records does not matter
      * @param readers tells who reads the results; it may be asked only when the graph is complete
      */
     public record Settings(
-            String name, long lateness, boolean keepsLate, boolean isOrderFree, Supplier<Readers> readers) {
+            String name, long lateness, Set<Integer> divertedInputs, boolean isOrderFree, Supplier<Readers> readers) {
         /** Creates the settings of an operator that preserves the order of records, and emits all updates. */
         public Settings(String name, long lateness, boolean keepsLate) {
-            this(name, lateness, keepsLate, false, () -> Readers.NO_WINDOWS);
+            this(name, lateness, keepsLate ? Set.of(0, 1) : Set.of(), false, () -> Readers.NO_WINDOWS);
+        }
+
+        public boolean keepsLate() {
+            return !divertedInputs.isEmpty();
+        }
+
+        /** Returns settings that divert the late records of one input only, and drop those of the other. */
+        public Settings divertingOnly(int input) {
+            return new Settings(name, lateness, Set.of(input), isOrderFree, readers);
         }
     }
 
@@ -184,7 +195,7 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
         this.readers = settings.readers.get();
         this.delay = readers == Readers.ONLY_WINDOWS ? settings.lateness : 0;
         this.lateness = settings.lateness - delay;
-        this.keepsLate = settings.keepsLate;
+        this.divertedInputs = settings.divertedInputs;
     }
 
     /**
@@ -293,22 +304,24 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
 
     /** Diverts or drops a late record of the given input. */
     final void handleLate(int side, Object key, int hash, Object value, long time) {
-        late += value instanceof PreAggregatedValue partial ? partial.records() : 1;
-        if (keepsLate) {
+        long records = value instanceof PreAggregatedValue partial ? partial.records() : 1;
+        late += records;
+        if (divertedInputs.contains(side)) {
             emitted++;
             next.record(key, hash, new LateRecord(value, side), time);
         } else {
+            dropped += records;
             lastDroppedTime = time;
         }
     }
 
     @Override
     public Optional<Notice> notice() {
-        if (late == 0 || keepsLate) {
+        if (dropped == 0) {
             return Optional.empty();
         }
         return Optional.of(new Notice(
-                late,
+                dropped,
                 OperatorProblem.LATE_RECORDS_DROPPED.problem("were late and were dropped, most recently one with timestamp " + EventTime.instant(lastDroppedTime)
                         + " at watermark " + EventTime.instant(watermark)
                         + ": wait longer with maxOutOfOrderness(…) or allowedLateness(…), or divert them with lateTo(…)")));

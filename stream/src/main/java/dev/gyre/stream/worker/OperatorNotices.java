@@ -65,8 +65,8 @@ public final class OperatorNotices {
     private void log() {
         latest.forEach(entry -> entry.notice().slowest().ifPresent(local -> logWaiting(entry.operator(), local)));
         for (var entry : latest) {
-            if (!entry.notice().text().isEmpty() && logged.add(kind(entry))) {
-                log.warn("{}: {}", node, entry.finding(entry.notice().count()));
+            if (!entry.notice().text().isEmpty() && logged.add(entry.kind())) {
+                log.warn("{}: {}", node, entry.finding());
             }
         }
     }
@@ -81,28 +81,10 @@ public final class OperatorNotices {
         }
     }
 
-    /** Returns what the notices that are added up have in common. */
-    private static String kind(OperatorNotice entry) {
-        var problem = entry.notice().problem();
-        // A SinkNotice has no code, and its contract identifies its kind by the start of its text.
-        boolean hasCode = !problem.code().equals(Problem.UNCLASSIFIED);
-        return entry.operator() + " " + (hasCode ? problem.code() : problem.text().split("[,:]", 2)[0]);
-    }
-
     /** Returns one finding for each kind of notice, with the counts of all workers added up. */
     private static List<Problem> findings(Collection<List<OperatorNotice>> workers) {
-        var counts = new TreeMap<String, Long>();
-        var lasts = new TreeMap<String, OperatorNotice>();
-        for (var worker : workers) {
-            for (var entry : worker) {
-                if (!entry.notice().text().isEmpty()) {
-                    counts.merge(kind(entry), entry.notice().count(), Long::sum);
-                    lasts.put(kind(entry), entry);
-                }
-            }
-        }
-        var findings = new ArrayList<Problem>();
-        lasts.forEach((kind, entry) -> findings.add(entry.finding(counts.getOrDefault(kind, 0L))));
+        var findings = new ArrayList<>(
+                OperatorNotice.findings(workers.stream().flatMap(List::stream).toList()));
         slowest(workers).forEach((source, all) -> waiting(source, all).ifPresent(findings::add));
         return findings;
     }

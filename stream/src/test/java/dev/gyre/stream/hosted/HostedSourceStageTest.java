@@ -2,6 +2,7 @@ package dev.gyre.stream.hosted;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
@@ -155,7 +156,7 @@ class HostedSourceStageTest {
         readAfter(1);
 
         assertThat(reachedSecond).isEqualTo(100);
-        assertThat(stage.sample().findings()).singleElement().asString().contains("\"slow\"");
+        assertThat(stage.sample().findings()).singleElement().returns(OperatorProblem.PARTITION_GONE.id(), Problem::code).asString().contains("\"slow\"");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.snapshot.MemoryBuckets;
@@ -199,7 +200,7 @@ class BucketSinkTest {
                 writer.write(LARGE, 0);
             }
             assertThat(written).isBetween(100, 200);
-            await().until(() -> writer.statusNotice().isPresent());
+            await().until(() -> writer.statusFinding().filter(found -> found.problem().is(OperatorProblem.BUCKET_UNAVAILABLE)).isPresent());
 
             buckets.refuse(request -> false);
             writer.prepare(1);

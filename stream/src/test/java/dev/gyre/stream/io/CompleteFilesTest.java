@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Polled;
@@ -108,7 +110,7 @@ class CompleteFilesTest {
             assertThat(kit.run()).containsExactly("2");
             restore.run();
             assertThat(kit.run()).isEmpty();
-            assertThat(kit.warnings()).isEmpty();
+            assertThat(kit.findings()).isEmpty();
         }
     }
 
@@ -117,7 +119,7 @@ class CompleteFilesTest {
         put("a", "1");
         try (var kit = SourceKit.of(followed.lines())) {
             kit.checkReplacement(() -> put("a", "2\n3"));
-            assertThat(kit.warnings()).singleElement().asString().contains("does not read s3://bucket/in/a again");
+            assertThat(kit.findings()).singleElement().returns(OperatorProblem.INPUT_FILE_REPLACED.id(), Problem::code).asString().contains("s3://bucket/in/a");
         }
     }
 
@@ -192,7 +194,7 @@ class CompleteFilesTest {
         put("upload.tmp/2", "skipped");
         try (var kit = SourceKit.of(files.recursive().lines()).batch(10)) {
             assertThat(kit.run()).containsExactly("read");
-            assertThat(kit.warnings()).singleElement().asString().contains("skips s3://bucket/in/upload.tmp/2");
+            assertThat(kit.findings()).singleElement().returns(OperatorProblem.INPUT_FILES_SKIPPED.id(), Problem::code).asString().contains("s3://bucket/in/upload.tmp/2");
         }
     }
 
@@ -201,10 +203,9 @@ class CompleteFilesTest {
         put("sub/a", "1");
         try (var kit = SourceKit.of(files.lines())) {
             assertThat(kit.run()).isEmpty();
-            assertThat(kit.warnings())
+            assertThat(kit.findings())
                     .singleElement()
-                    .asString()
-                    .contains("finds no files in s3://bucket/in", "recursive()");
+                    .returns(OperatorProblem.NO_INPUT_FILES.id(), Problem::code).asString().contains("s3://bucket/in");
         }
     }
 }

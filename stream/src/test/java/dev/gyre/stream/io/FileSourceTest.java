@@ -4,8 +4,10 @@ import static dev.gyre.stream.io.RotationTest.append;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Source;
@@ -119,7 +121,7 @@ class FileSourceTest {
         assertThat(logged.linesWith(inbox.toString()))
                 .map(line -> line.replaceAll(".*/(\\S+) is not read: .*", "$1"))
                 .containsExactly("_committed_1", "a.txt.gz", "b.tmp", "current");
-        assertThat(files.sourceWarnings()).singleElement().asString().contains("_committed_1", "3 more");
+        assertThat(files.sourceFindings()).singleElement().returns(OperatorProblem.INPUT_FILES_SKIPPED.id(), Problem::code).asString().contains("_committed_1", "3 more");
     }
 
     @Test
@@ -178,7 +180,7 @@ class FileSourceTest {
         Files.setLastModifiedTime(Files.writeString(file, "one\n" + "x".repeat(8_188)), FileTime.fromMillis(1));
         var kit = SourceKit.of(TextFiles.in(inbox).following(SECOND));
         assertThat(kit.run()).containsExactly("one");
-        assertThat(kit.warnings()).singleElement().asString().contains(file.toString());
+        assertThat(kit.findings()).singleElement().returns(OperatorProblem.LAST_RECORD_INCOMPLETE.id(), Problem::code).asString().contains(file.toString());
     }
 
     /** Parses records that are enclosed in brackets, which cannot be nested. */
@@ -255,7 +257,7 @@ class FileSourceTest {
         append(file, "tw");
         Files.setLastModifiedTime(file, FileTime.fromMillis(1));
         assertThat(kit.run()).isEmpty();
-        assertThat(kit.warnings()).singleElement().asString().contains(file.toString(), "lastLineAfter");
+        assertThat(kit.findings()).singleElement().returns(OperatorProblem.LAST_RECORD_INCOMPLETE.id(), Problem::code).asString().contains(file.toString());
         assertThat(SourceKit.of(TextFiles.file(file).following(SECOND).lastLineAfter(SECOND))
                         .run())
                 .containsExactly("one", "tw");

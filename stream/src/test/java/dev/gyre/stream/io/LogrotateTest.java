@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
@@ -281,7 +282,7 @@ class LogrotateTest {
                         var what = log.mode + ", " + name;
                         checkLines(what, run.lines, wasConcurrent && log.truncates());
                         if (log.truncates() || !hasCreationTimes) {
-                            softly.assertThat(run.warnings).as(what).allMatch(text -> text.contains("copytruncate"));
+                            softly.assertThat(run.warnings).as(what).allMatch(found -> found.is(OperatorProblem.INPUT_FILE_TRUNCATED));
                         }
                         if (log.truncates() || hasCreationTimes) {
                             softly.assertThat(run.warnings.isEmpty())

@@ -1,5 +1,6 @@
 package dev.gyre.stream.io;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.ReadStatus;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads one partition without waiting. Unlike with a {@code SourceKit}, the test decides when it is reopened. */
 final class PartitionRun implements Output<String>, AutoCloseable {
     final List<String> lines = new ArrayList<>();
-    final Set<String> warnings = new LinkedHashSet<>();
+    final Set<Problem> warnings = new LinkedHashSet<>();
     Optional<Object> position = Optional.empty();
     Source<String> source;
     /** The result of the last poll. */
@@ -65,7 +66,7 @@ final class PartitionRun implements Output<String>, AutoCloseable {
         polled = open.poll(this, 100);
         status = open.statusAfterPoll();
         position = Optional.of(open.position());
-        warnings.addAll(open.partitionWarnings());
+        warnings.addAll(open.partitionFindings());
         if (polled instanceof Polled.Finished) {
             close();
             return true;

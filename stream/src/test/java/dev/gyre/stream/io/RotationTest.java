@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.files.FileStat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -134,7 +136,7 @@ class RotationTest {
         assertThat(run.readUntilPause()).isGreaterThan(DAY.dividedBy(2));
         append(rotated, "two\n");
         assertThat(run.readUntilPause()).isGreaterThan(DAY.dividedBy(2));
-        assertThat(run.warnings).singleElement().asString().contains("is still being written");
+        assertThat(run.warnings).singleElement().returns(OperatorProblem.ROTATED_FILE_GROWING.id(), Problem::code);
         append(rotated, "three\n");
         assertThat(run.read()).containsExactly("three", "four");
         assertThat(run.lines).containsExactly("one", "two", "three", "four");
@@ -172,7 +174,7 @@ class RotationTest {
         assertThat(run.warnings).isEmpty();
         append(rotated, "too late\n");
         assertThat(run.read()).isEmpty();
-        assertThat(run.warnings).singleElement().asString().contains(rotated.toString(), "offset 4", "rotationWait");
+        assertThat(run.warnings).singleElement().returns(OperatorProblem.ROTATED_FILE_WRITTEN_LATE.id(), Problem::code).asString().contains(rotated.toString(), "offset 4");
     }
 
     @Test
@@ -202,7 +204,12 @@ class RotationTest {
         var stray = Files.writeString(log.resolveSibling("app.log-20260301"), "between\n");
         touch(stray, 60);
         assertThat(run.read()).containsExactly("two");
-        assertThat(run.warnings).singleElement().asString().contains(stray + " is not read");
+        assertThat(run.warnings).singleElement().returns(OperatorProblem.ROTATED_FILE_SKIPPED.id(), Problem::code).asString().contains(stray.toString());
+
+        Files.delete(stray);
+        run.warnings.clear();
+        assertThat(run.read()).isEmpty();
+        assertThat(run.warnings).isEmpty();
     }
 
     @Test
@@ -229,7 +236,7 @@ class RotationTest {
         append(log, "two\n");
         rotate("../gone", "three\n");
         assertThat(run.read()).containsExactly("two", "three");
-        assertThat(run.warnings).singleElement().asString().contains("rotatedTo");
+        assertThat(run.warnings).singleElement().returns(OperatorProblem.ROTATED_FILE_LOST.id(), Problem::code);
     }
 
     @Test
@@ -240,14 +247,14 @@ class RotationTest {
         run.close();
         run.source = TextFiles.file(log).following(SECOND).skippingLostLines();
         assertThat(run.read()).containsExactly("two");
-        assertThat(run.warnings).singleElement().asString().contains("lost");
+        assertThat(run.warnings).singleElement().returns(OperatorProblem.ROTATED_FILE_LOST.id(), Problem::code);
     }
 
     @Test
     void truncatedLogThatHasOutgrownThePositionIsReadFromItsBeginning() throws IOException {
         Files.writeString(log, "\0".repeat(5_000) + "after a hole\n");
         assertThat(run.read()).containsExactly("after a hole");
-        assertThat(run.warnings).singleElement().asString().contains("truncated");
+        assertThat(run.warnings).singleElement().returns(OperatorProblem.INPUT_FILE_TRUNCATED.id(), Problem::code);
     }
 
     @Test
@@ -295,6 +302,6 @@ class RotationTest {
         rotate("app.log.1", "three\n");
 
         assertThat(run.read()).containsExactly("two", "three");
-        assertThat(run.warnings).singleElement().asString().contains("one is missing before", "app.log.1");
+        assertThat(run.warnings).singleElement().returns(OperatorProblem.ROTATED_FILES_GAP.id(), Problem::code).asString().contains("app.log.1");
     }
 }

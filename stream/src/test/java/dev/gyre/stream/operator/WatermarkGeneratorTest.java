@@ -2,6 +2,7 @@ package dev.gyre.stream.operator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.ReadStatus;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -101,10 +102,21 @@ class WatermarkGeneratorTest {
         batch(generator, 10, 7, 8, 51, 52, 50);
         assertThat(recorder.order).containsExactly("10@10", "8@8", "50@50", "epoch 47");
         assertThat(generator.recordNotices())
-                .extracting(notice -> notice.count() + " " + notice.text().split(",", 2)[0])
+                .extracting(notice -> notice.count() + " " + notice.problem().code())
                 .containsExactly(
-                        "1 were late in their partition and were dropped",
-                        "2 were ahead of the clock and were dropped");
+                        "1 late-records-dropped",
+                        "2 future-records-dropped");
+    }
+
+    @Test
+    void unitNoticeDisappearsWhenTheTimestampsBecomePlausible() {
+        var generator = withLimits(0, FutureLimits.DEFAULT, TimeUnitCheck.NANOS);
+        batchOf(generator, "a", 0, 1_700_000_000L);
+        assertThat(generator.notices()).anyMatch(notice -> notice.problem().is(OperatorProblem.TIMESTAMP_UNIT_SUSPECT));
+        for (int i = 0; i < FutureLimits.CONFIRMATIONS; i++) {
+            batchOf(generator, "a", 0, 1_700_000_000L * 1_000_000_000 + i);
+        }
+        assertThat(generator.notices()).noneMatch(notice -> notice.problem().is(OperatorProblem.TIMESTAMP_UNIT_SUSPECT));
     }
 
     @Test

@@ -184,7 +184,7 @@ class ChangedTablesTest {
                 .partition("in", 0, Reading.of("b=0@20"))
                 .finish();
         assertThat(Reading.notices(run))
-                .anyMatch(text -> text.matches("it.* changed a row that had never been added.*"));
+                .anyMatch(text -> text.matches("it.* unknown-row-changed"));
     }
 
     @Test

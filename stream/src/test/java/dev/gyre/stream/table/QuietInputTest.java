@@ -76,8 +76,7 @@ class QuietInputTest {
             assertThat(Reading.output(run)).containsExactlyInAnyOrder("a +1@14", "a 1 -> 2@14", "b +1@11");
             assertThat(Reading.notices(run))
                     .isNotEmpty()
-                    .allMatch(
-                            text -> text.startsWith("count arrived after later records") && text.contains("idleAfter"));
+                    .containsOnly("count records-overtaken");
         });
     }
 
@@ -108,7 +107,7 @@ class QuietInputTest {
                 .partition("prices", 0, Reading.of("tea=2@100"))
                 .partition("orders", 0, Reading.of("tea=0@50 tea=0@110"));
         assertThat(Reading.output(run.finish())).containsExactly("tea 1@50", "tea 2@110");
-        assertThat(Reading.notices(run)).anyMatch(text -> text.startsWith("price arrived after later records"));
+        assertThat(Reading.notices(run)).contains("price records-overtaken");
     }
 
     /** The group is empty in between, and the run may be killed or rescaled then. */
@@ -215,6 +214,6 @@ class QuietInputTest {
                 .finish();
         run.resumeAs(job).partition("in", 0, Reading.of("b=1@10")).finish();
         assertThat(Reading.notices(run))
-                .anyMatch(text -> text.startsWith("rows were late and were processed out of order"));
+                .contains("rows late-records-processed");
     }
 }

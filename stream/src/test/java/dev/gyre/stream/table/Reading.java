@@ -44,11 +44,11 @@ record Reading(String key, long value, long second) {
                 .toList();
     }
 
-    /** Returns the notices about records, each as the name of its operator and its text. */
+    /** Returns the notices about records, each as the name of its operator and its code. */
     static List<String> notices(SeededRun run) {
         return run.notices().stream()
                 .filter(entry -> entry.notice().count() > 0)
-                .map(entry -> entry.operator() + " " + entry.notice().text())
+                .map(entry -> entry.operator() + " " + entry.notice().problem().code())
                 .toList();
     }
 }

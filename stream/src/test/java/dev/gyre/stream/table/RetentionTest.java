@@ -74,7 +74,7 @@ class RetentionTest {
         assertThat(outputOfA(run)).isEmpty();
         assertThat(Reading.notices(run))
                 .isNotEmpty()
-                .allMatch(text -> text.startsWith("count were late and were dropped"));
+                .containsOnly("count late-records-dropped");
     }
 
     @Test

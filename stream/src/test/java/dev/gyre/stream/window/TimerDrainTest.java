@@ -2,6 +2,7 @@ package dev.gyre.stream.window;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.api.TimedState;
@@ -95,7 +96,7 @@ class TimerDrainTest {
     void periodicTimerFiresOnceAndKeepsTheStateOfThatCall() {
         var timers = end(true, List.of(10L));
         assertThat(recorder.out).extracting(Recorder.Out::value).containsExactly(10L);
-        assertThat(timers.notice().orElseThrow().text()).contains("kept being set again");
+        assertThat(timers.notice().orElseThrow().problem().code()).isEqualTo(OperatorProblem.ENDLESS_TIMERS_DISCARDED.id());
         int hash = KeyHash.of(1L);
         var entry = ((TimerState) timers.release(hash >>> 29).orElseThrow()).entry(1L, hash);
         assertThat(entry.state).isEqualTo(List.of(20L));

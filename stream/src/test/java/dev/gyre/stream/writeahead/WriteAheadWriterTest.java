@@ -3,8 +3,10 @@ package dev.gyre.stream.writeahead;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
@@ -202,6 +204,7 @@ class WriteAheadWriterTest {
                 SinkKit.of(new LineSink(store, DEFAULTS), 1, SinkEnvironment.UNKNOWN.withOnError(OnError.SKIP))) {
             write(kit, "bad 1", "a", "bad 2");
             kit.snapshot();
+            assertThat(kit.findings()).extracting(Problem::code).containsExactly(OperatorProblem.REFUSED_RECORDS_SKIPPED.id());
             assertThat(kit.notices())
                     .containsExactly(
                             new SinkNotice(2, "were refused and skipped, most recently the line bad 2: a line is bad"));
