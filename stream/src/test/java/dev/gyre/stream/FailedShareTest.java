@@ -3,6 +3,8 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.io.Sources;
 import java.util.List;
 import java.util.function.Predicate;
@@ -29,25 +31,24 @@ class FailedShareTest {
         });
     }
 
-    private static List<String> notices(Job job) throws InterruptedException {
+    private static List<Problem> notices(Job job) throws InterruptedException {
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
             running.await();
-            return running.fetchStatus().join().orThrow().notices();
+            return running.fetchStatus().join().orThrow().findings();
         }
     }
 
     @Test
     void statusSaysThatNearlyAllRecordsFail() throws InterruptedException {
         assertThat(notices(job(false, number -> number % 50 != 0)))
-                .anyMatch(notice -> notice.contains("fails for nearly all records: 980 of its last 1000"));
+                .anyMatch(notice -> notice.is(OperatorProblem.MOST_RECORDS_FAILING) && notice.text().contains("980"));
     }
 
     @Test
     void earlyBadRecordsAndAShareBelowTheLimitDoNotStopTheJob() throws InterruptedException {
         assertThat(notices(job(true, number -> number < 10 || number % 3 == 0)))
                 .singleElement()
-                .asString()
-                .contains("1006 records");
+                .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().contains("1006");
     }
 
     @Test

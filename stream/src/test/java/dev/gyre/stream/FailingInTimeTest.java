@@ -2,7 +2,8 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.stream.control.Answer;
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.io.TextFiles;
@@ -104,13 +105,9 @@ class FailingInTimeTest {
                         .sink("sum", Sinks.forEach(sum::addAndGet)));
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
             running.await();
-            assertThat(running.status().get())
-                    .isInstanceOfSatisfying(
-                            Answer.Standing.class,
-                            standing -> assertThat(standing.notices())
+            assertThat(running.fetchStatus().join().orThrow().findings())
                                     .singleElement()
-                                    .asString()
-                                    .startsWith("2 records of \"map\" failed and were diverted"));
+                                    .returns(OperatorProblem.FAILED_RECORDS_DIVERTED.id(), Problem::code).asString().startsWith("2 ").contains("\"map\"");
         }
         assertThat(sum).hasValue(7);
         assertThat(failed).hasValue(2);

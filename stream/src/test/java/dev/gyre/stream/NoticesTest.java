@@ -3,13 +3,14 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.FailedRecord;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.Windows;
-import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.testsupport.CapturedLog;
@@ -34,11 +35,11 @@ import org.junit.jupiter.api.parallel.Resources;
 class NoticesTest {
     private final Queue<String> out = new ConcurrentLinkedQueue<>();
 
-    private static List<String> notices(LocalJob running) throws Exception {
-        return ((Answer.Standing) running.status().get()).notices();
+    private static List<Problem> notices(LocalJob running) throws Exception {
+        return running.fetchStatus().join().orThrow().findings();
     }
 
-    private static List<String> run(Consumer<Job.Flow> flow) throws Exception {
+    private static List<Problem> run(Consumer<Job.Flow> flow) throws Exception {
         try (var running = LocalJob.start(Job.named("j", flow), LocalJob.Settings.workers(2))) {
             running.await();
             return notices(running);
@@ -54,8 +55,7 @@ class NoticesTest {
         assertThat(out).containsExactly("1", "3");
         assertThat(notices)
                 .singleElement()
-                .asString()
-                .startsWith("2 records of \"map\" failed and were skipped, most recently \"y\\n"
+                .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().contains("2 records of \"map\" failed and were skipped, most recently \"y\\n"
                         + "z\", java.lang.NumberFormatException");
     }
 
@@ -108,8 +108,7 @@ class NoticesTest {
                 .sink("out", Sinks.forEach(window -> out.add("" + window.value()))));
         assertThat(notices)
                 .singleElement()
-                .asString()
-                .startsWith(
+                .returns(OperatorProblem.LATE_RECORDS_DROPPED.id(), Problem::code).asString().contains(
                         "2 records of \"count\" were late and were dropped, most recently one with timestamp 2026-01-01T00:00:03Z");
     }
 
@@ -121,8 +120,7 @@ class NoticesTest {
                 .discard();
         assertThat(run(wrong))
                 .singleElement()
-                .asString()
-                .contains(
+                .returns(OperatorProblem.TIMESTAMP_UNIT_SUSPECT.id(), Problem::code).asString().contains(
                         "\"clicks\" assigns timestamps near 1970-01-01",
                         "milliseconds were taken for nanoseconds",
                         "assignMillis");
@@ -218,8 +216,7 @@ class NoticesTest {
             var notices = Awaitility.await().until(() -> notices(running), all -> !all.isEmpty());
             assertThat(notices)
                     .singleElement()
-                    .asString()
-                    .startsWith("event time waits at 2026-01-01T00:00:00Z for partition \"quiet\" of \"in\"");
+                    .returns(OperatorProblem.WATERMARK_WAITING.id(), Problem::code).asString().contains("event time waits at 2026-01-01T00:00:00Z for partition \"quiet\" of \"in\"");
             Awaitility.await().until(() -> !waits(logged).isEmpty());
             assertThat(notices(running)).isNotEmpty();
             assertThat(waits(logged)).hasSize(1);

@@ -3,15 +3,16 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.FailedRecord;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.api.TimedState;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
-import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.testing.OperatorKit;
@@ -38,11 +39,11 @@ class OnErrorTest {
         }
     }
 
-    private static List<String> run(Consumer<Job.Flow> flow) throws Exception {
+    private static List<Problem> run(Consumer<Job.Flow> flow) throws Exception {
         var settings = LocalJob.Settings.workers(2).restarts(0);
         try (var running = LocalJob.start(Job.named("j", flow), settings)) {
             running.await();
-            return ((Answer.Standing) running.status().get()).notices();
+            return running.fetchStatus().join().orThrow().findings();
         }
     }
 
@@ -165,7 +166,7 @@ class OnErrorTest {
                                     one -> out.add(one.key() + " " + one.value().value()))));
             assertThat(out).containsExactlyInAnyOrder("0 2", "1 4");
             assertThat(bad).containsExactly("1 13", "1 13");
-            assertThat(notices).singleElement().asString().startsWith("2 records of \"sum\" failed and were diverted");
+            assertThat(notices).singleElement().returns(OperatorProblem.FAILED_RECORDS_DIVERTED.id(), Problem::code).asString().startsWith("2 ").contains("\"sum\"");
         }
     }
 
@@ -195,8 +196,8 @@ class OnErrorTest {
         assertThat(bad).containsExactly("13=10");
         assertThat(notices)
                 .hasSize(2)
-                .anySatisfy(text -> assertThat(text).startsWith("1 records of \"near\" failed and were diverted"))
-                .anySatisfy(text -> assertThat(text).startsWith("1 records of \"same day\" failed and were skipped"));
+                .anySatisfy(found -> assertThat(found).returns(OperatorProblem.FAILED_RECORDS_DIVERTED.id(), Problem::code).asString().startsWith("1 ").contains("\"near\""))
+                .anySatisfy(found -> assertThat(found).returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().startsWith("1 ").contains("\"same day\""));
     }
 
     private static long sum(long one, long other) {
@@ -213,7 +214,7 @@ class OnErrorTest {
         var notices =
                 run(flow -> flow.source("in", Sources.of(1L, 13L, 2L)).onError().sink("out", Sinks.forEach(some)));
         assertThat(out).containsExactly("1", "2");
-        assertThat(notices).singleElement().asString().startsWith("1 records of \"out\" failed and were skipped");
+        assertThat(notices).singleElement().returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().startsWith("1 ").contains("\"out\"");
         out.clear();
         run(flow -> flow.source("in", Sources.of(1L, 13L, 2L))
                 .keyBy("number", value -> value)

@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkEnvironment.OnError;
@@ -70,8 +71,8 @@ class SinkEnvironmentTest {
             running.await();
             Awaitility.await()
                     .untilAsserted(
-                            () -> assertThat(((Answer.Standing) running.status().join()).notices())
-                                    .contains("6 records of \"plain\" were left out, as a test"));
+                            () -> assertThat(running.fetchStatus().join().orThrow().findings())
+                                    .contains(Problem.unclassified("6 records of \"plain\" were left out, as a test")));
         }
         assertThat(of("plain").onError()).isEqualTo(OnError.FAIL);
         assertThat(of("skipping").onError()).isEqualTo(OnError.SKIP);

@@ -3,12 +3,14 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.api.Sink;
@@ -185,8 +187,8 @@ class SourceContractTest {
             script.at(0.5, () -> assertThat(windows).hasSize(2));
             script.statusOfEachNode(
                     2,
-                    reply -> assertThat(reply.notices())
-                            .filteredOn(notice -> notice.startsWith("source \"in\": partition \"b\" cannot be found"))
+                    reply -> assertThat(reply.findings())
+                            .filteredOn(notice -> notice.is(OperatorProblem.PARTITION_GONE))
                             .hasSize(status == ReadStatus.GONE ? 1 : 0));
             script.at(2.1, () -> source.shard("b").statusAtEnd = ReadStatus.CAUGHT_UP);
             script.at(2.5, () -> source.append("a", 3L, 4L));
@@ -208,10 +210,7 @@ class SourceContractTest {
                     }));
             script.statusOfEachNode(2, status -> {
                 assertThat(onlySource(status)).isEqualTo(SourceStatus.of("in", 2, 2, 3, 0, Lag.ofRecords(4)));
-                assertThat(status.notices())
-                        .anyMatch(
-                                text -> text.matches(
-                                        "source \"in\": partition \"a-.\" cannot be read at the moment \\(and 1 more like it\\)"))
+                assertThat(status.findings()).anyMatch(found -> found.is(OperatorProblem.PARTITION_UNREACHABLE)).extracting(Problem::text)
                         .anyMatch(text -> text.matches("source \"in\": no answer for a-. \\(and 1 more like it\\)"));
             });
             script.at(
@@ -226,7 +225,7 @@ class SourceContractTest {
             script.statusOfEachNode(6, status -> {
                 assertThat(onlySource(status).recordsPerSecond()).isBetween(9.0, 11.0);
                 assertThat(onlySource(status).unreachablePartitions()).isZero();
-                assertThat(status.notices()).noneMatch(text -> text.startsWith("source"));
+                assertThat(status.findings()).isEmpty();
             });
         });
     }

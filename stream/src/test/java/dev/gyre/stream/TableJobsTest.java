@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Aggregate;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.Trigger;
 import dev.gyre.stream.api.Windows;
-import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.metrics.OperatorMetrics;
@@ -40,7 +41,7 @@ class TableJobsTest {
     @TempDir
     Path folder;
 
-    private List<String> lastNotices = List.of();
+    private List<Problem> lastNotices = List.of();
 
     /** The operators under test. The records of both inputs are their own timestamps, and all have one key. */
     private interface Operators
@@ -71,7 +72,7 @@ class TableJobsTest {
         try (var running =
                 LocalJob.start(job, LocalJob.Settings.workers(1).restarts(0).durableIn(folder))) {
             running.awaitComplete();
-            lastNotices = running.fetchStatus().join().orThrow().notices();
+            lastNotices = running.fetchStatus().join().orThrow().findings();
             return running.metrics().operators().stream()
                     .filter(operator -> operator.operator().equals("it"))
                     .findFirst()
@@ -106,7 +107,7 @@ class TableJobsTest {
                 .lateLeftTo(late -> label("late", late))
                 .with("it", Long::sum));
         assertThat(output).containsExactly("late 1");
-        assertThat(lastNotices).singleElement().asString().startsWith("2 ");
+        assertThat(lastNotices).singleElement().returns(OperatorProblem.LATE_RECORDS_DROPPED.id(), Problem::code).asString().contains("2 records");
     }
 
     @Test
@@ -148,8 +149,8 @@ class TableJobsTest {
         for (int run = 0; run < 10; run++) { // a periodic update may hide the fault in one run
             try (var running = LocalJob.start(job, LocalJob.Settings.workers(3))) {
                 running.await();
-                assertThat(((Answer.Standing) running.status().join()).notices())
-                        .anyMatch(notice -> notice.startsWith("100 records of \"rows\" failed and were skipped"));
+                assertThat(running.fetchStatus().join().orThrow().findings())
+                        .anySatisfy(found -> assertThat(found).returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().startsWith("100 ").contains("\"rows\""));
             }
         }
     }

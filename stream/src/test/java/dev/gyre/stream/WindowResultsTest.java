@@ -3,7 +3,9 @@ package dev.gyre.stream;
 import static java.time.Duration.ofNanos;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Aggregate;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
@@ -11,7 +13,6 @@ import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.api.TimedState;
 import dev.gyre.stream.api.WindowResult;
 import dev.gyre.stream.api.Windows;
-import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -64,7 +65,7 @@ class WindowResultsTest {
     }
 
     /** Runs a job to its end, and returns its notices. */
-    private static List<String> run(Consumer<KeyedStream<String, Long>> steps) throws InterruptedException {
+    private static List<Problem> run(Consumer<KeyedStream<String, Long>> steps) throws InterruptedException {
         var job = Job.named(
                 "job",
                 flow -> steps.accept(flow.source("in", new OneByOne())
@@ -73,7 +74,7 @@ class WindowResultsTest {
                         .keyBy("all", time -> "all")));
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(1).restarts(0))) {
             running.await();
-            return ((Answer.Standing) running.status().join()).notices();
+            return running.fetchStatus().join().orThrow().findings();
         }
     }
 
@@ -102,7 +103,7 @@ class WindowResultsTest {
         });
 
         assertThat(output).containsExactly(2L, 3L, 1L, 1L);
-        assertThat(String.join("\n", notices)).contains("\"counts\"", "were late", "updates to another window");
+        assertThat(notices).filteredOn(found -> found.text().contains("\"counts\"")).extracting(Problem::code).contains(OperatorProblem.LATE_RECORDS_DROPPED.id(), OperatorProblem.WINDOW_COUNTS_UPDATES.id());
     }
 
     @Test

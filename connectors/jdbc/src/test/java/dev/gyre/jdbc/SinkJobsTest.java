@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import dev.gyre.core.Problem;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
-import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
@@ -84,8 +85,8 @@ class SinkJobsTest {
                 flow -> flow.source("in", Sources.range(0, 20)).onError().sink("out", sink));
         try (var running = LocalJob.start(lenient, settings)) {
             running.await();
-            assertThat(((Answer.Standing) running.status().join()).notices())
-                    .anyMatch(notice -> notice.startsWith("1 records of \"out\" were refused and skipped"));
+            assertThat(running.fetchStatus().join().orThrow().findings())
+                    .anySatisfy(found -> assertThat(found).returns(OperatorProblem.REFUSED_RECORDS_SKIPPED.id(), Problem::code).asString().startsWith("1 ").contains("\"out\""));
         }
         assertThat(tables.rows("SELECT count(*), count(DISTINCT note) FROM notes"))
                 .containsExactly("19 19");

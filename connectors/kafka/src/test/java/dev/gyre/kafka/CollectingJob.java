@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
@@ -44,8 +45,8 @@ record CollectingJob(LocalJob running, Collection<String> records) implements Au
         assertThat(running.snapshot().join()).isInstanceOf(Answer.Done.class);
     }
 
-    void awaitNotice(String... parts) {
-        Eventually.passes(() -> assertThat(running.status().join().toString()).contains(parts));
+    void awaitNotice(OperatorProblem code, String value) {
+        Eventually.passes(() -> assertThat(running.fetchStatus().join().orThrow().findings()).anyMatch(found -> found.is(code) && found.text().contains(value)));
     }
 
     @Override

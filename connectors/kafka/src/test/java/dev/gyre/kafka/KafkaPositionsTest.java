@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.testing.SourceKit;
 import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
@@ -118,7 +119,7 @@ class KafkaPositionsTest {
                 .hasMessageContainingAll(topic.name() + "-0", "created again", "ifGone");
         try (var job = CollectingJob.start(topic.source().ifGone(Start.earliest()), folder)) {
             job.awaitExactly(numbered("new", 3));
-            job.awaitNotice("created again", "continues at offset 0");
+            job.awaitNotice(OperatorProblem.OFFSET_RESET, "offset 0");
         }
     }
 
@@ -169,7 +170,7 @@ class KafkaPositionsTest {
                 .all());
         try (var job = CollectingJob.start(topic.source().ifGone(Start.earliest()), folder)) {
             job.awaitExactly("d");
-            job.awaitNotice("retention has deleted the 2 offsets");
+            job.awaitNotice(OperatorProblem.OFFSET_RESET, "2 offsets");
         }
     }
 

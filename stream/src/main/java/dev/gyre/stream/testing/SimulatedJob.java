@@ -46,8 +46,7 @@ final class SimulatedJob {
     private final Supplier<Job> job;
     private final InputPace pace;
     private final SortedMap<String, Long> readByPartition = new TreeMap<>();
-    private final SortedMap<Integer, List<OperatorNotice>> notices = new TreeMap<>();
-    private List<Problem> findings = List.of();
+    private final SortedMap<String, List<OperatorNotice>> notices = new TreeMap<>();
     private long recordsRead;
     private Runnable afterRecord = () -> {};
     private String jobName = "";
@@ -81,7 +80,7 @@ final class SimulatedJob {
 
                     @Override
                     public Collection<List<OperatorNotice>> shareNotices(int worker, List<OperatorNotice> latest) {
-                        notices.put(worker, latest);
+                        notices.put(node.nodeId(), latest);
                         return List.of(latest);
                     }
                 },
@@ -162,7 +161,6 @@ final class SimulatedJob {
                         status = Optional.of(standing);
                     }
                     if (isIn(JobPhase.COMPLETE) || isIn(JobPhase.SUSPENDED)) {
-                        findings = OperatorNotice.findings(notices.values().stream().flatMap(List::stream).toList());
                         run.finish();
                     } else {
                         run.after(POLL_INTERVAL, () -> poll(run, client, turn + 1));
@@ -176,7 +174,7 @@ final class SimulatedJob {
 
     /** Returns the notices that the operators and sinks of all workers had when the job ended. */
     List<Problem> findings() {
-        return findings;
+        return OperatorNotice.findings(notices.values().stream().flatMap(List::stream).toList());
     }
 
     String jobName() {

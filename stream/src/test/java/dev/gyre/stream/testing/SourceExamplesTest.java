@@ -4,15 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
 import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.Stream;
 import dev.gyre.stream.api.FailedRecord;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.RawRecord;
 import dev.gyre.stream.api.Sink;
-import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -58,11 +59,9 @@ class SourceExamplesTest {
             numbers.sink("results", Sinks.collecting(results));
         })) {
             await().untilAsserted(() -> assertThat(
-                            ((Answer.Standing) running.status().join()).notices())
+                            running.fetchStatus().join().orThrow().findings())
                     .singleElement()
-                    .asString()
-                    .startsWith("1 records of \"numbers\" failed and were skipped, most recently \"entry 1 of a: two\","
-                            + " java.lang.NumberFormatException"));
+                    .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().contains("numbers", "entry 1 of a: two"));
             await().until(() -> results.size() == 2);
         }
     }

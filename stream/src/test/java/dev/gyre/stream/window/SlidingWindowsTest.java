@@ -7,6 +7,7 @@ import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.operator.RecordFailure;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,7 @@ class SlidingWindowsTest {
     }
 
     private static EventTimeOperator.Settings settings(boolean isOrderFree) {
-        return new EventTimeOperator.Settings("w", 0, true, isOrderFree, () -> EventTimeOperator.Readers.NO_WINDOWS);
+        return new EventTimeOperator.Settings("w", 0, Set.of(0), isOrderFree, () -> EventTimeOperator.Readers.NO_WINDOWS);
     }
 
     @ParameterizedTest

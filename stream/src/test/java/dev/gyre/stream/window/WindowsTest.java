@@ -22,6 +22,7 @@ import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** All kinds of windows match a naive reference, for random input and through state migrations and restores. */
@@ -89,7 +90,7 @@ class WindowsTest {
         var settings = new EventTimeOperator.Settings(
                 "windows",
                 lateness,
-                true,
+                Set.of(0),
                 collecting == Collecting.IN_ANY_ORDER,
                 () -> EventTimeOperator.Readers.NO_WINDOWS);
         var instances =
