@@ -193,12 +193,16 @@ class FailingJobTest {
         assertThatThrownBy(run(
                         ONE_MORE,
                         flow -> flow.source("in", Sources.of("a"))
+                                .keyBy("text", name -> name)
+                                .fold("innocent", "", (last, name) -> name)
+                                .values()
                                 .keyBy("name", Plain::new)
                                 .fold("n", 0L, (n, name) -> n + 1)
                                 .values()
                                 .discard()))
                 .hasMessageContaining("\"n\" has state that cannot be stored in a snapshot")
-                .hasMessageContaining("Plain is not among the types")
+                .hasMessageContaining("Plain")
+                .hasMessageNotContaining("innocent")
                 .isInstanceOf(JobException.class);
     }
 
