@@ -101,8 +101,9 @@ class ClusterHostsTest {
             files.append("in", "a");
 
             awaitCounts("out", 2);
-            assertThat(await(host, status -> !status.workers().contains("n2")).alive())
-                    .containsExactly("n0", "n1");
+            await(host, status -> !status.workers().contains("n2"));
+            var after = await(host, status -> !status.alive().contains("n2"));
+            assertThat(after.alive()).containsExactly("n0", "n1");
         }
     }
 }

@@ -231,6 +231,7 @@ class LocalJobTest {
 
     @Test
     @Slow
+    @Timeout(300) // hundreds of rescales under load, each of which has a timeout of its own
     void rehearsalLeavesNothingBehind() throws InterruptedException {
         var before = Thread.getAllStackTraces().keySet();
         LocalJob.rehearse();

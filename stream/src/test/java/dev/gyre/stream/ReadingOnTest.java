@@ -108,7 +108,9 @@ class ReadingOnTest {
             assertThat(running.failure()).isEmpty();
         }
         assertThat(counts).isEqualTo(Map.of("long", 2 * SHORT, "short", SHORT));
-        start(2).close();
+        try (var running = start(2)) {
+            running.awaitComplete(); // otherwise the next start may only finish this run, whose partitions have ended
+        }
         numbers.ends.put("short", 3 * SHORT);
         try (var running = start(2)) {
             running.awaitComplete();
