@@ -74,6 +74,9 @@ public enum RaftProblem implements ProblemCode {
     /** The node cannot decode an entry, and ignores the leader that sent it. */
     ENTRY_UNDECODABLE,
 
+    /** The node has applied an entry without a component that its program does not know. */
+    ENTRY_FIELD_IGNORED,
+
     /** A node that is being added does not answer. */
     NEW_MEMBER_SILENT,
 

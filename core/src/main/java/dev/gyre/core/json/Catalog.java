@@ -132,6 +132,13 @@ final class Catalog {
         classes.values().forEach(this::addConstants);
     }
 
+    /** Returns the classes of the application that the declarations of a type lead to. */
+    static List<Class<?>> reachableFrom(JavaType type) {
+        var found = new LinkedHashSet<Class<?>>();
+        collect(type, found);
+        return found.stream().filter(each -> !Members.isJdk(each) && !each.isEnum()).toList();
+    }
+
     private static void collect(JavaType type, Set<Class<?>> found) {
         type.getBindings().getTypeParameters().forEach(parameter -> collect(parameter, found));
         var raw = type.getRawClass();

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * left to the {@link ShapeReader}.
  *
  * <p>Its purpose is to find renamed fields. Jackson ignores the old name and leaves the new field at its default, which
- * would silently lose the data. See {@link StoredFields} for the rule.
+ * would silently lose the data. See {@link StoredFields} for the rule. {@link EntryFields} applies it to log entries.
  */
 final class FieldSurvey {
     /**
@@ -35,28 +35,53 @@ final class FieldSurvey {
      */
     static final String NULLS = "@nulls";
 
-    private final Catalog catalog;
+    /** Null for a log entry, which has no shape that could name a class. */
+    private final @Nullable Catalog catalog;
+
     private final DeserializationContext context = ShapeReader.newContext(null);
     private final Map<JavaType, Optional<BeanDeserializer>> beans = new LinkedHashMap<>();
     private final Map<JavaType, Optional<TypeDeserializer>> hierarchies = new LinkedHashMap<>();
     private final Map<Class<?>, StoredFields> classes = new LinkedHashMap<>();
     private final Set<String> nulls = new LinkedHashSet<>();
 
-    private FieldSurvey(Catalog catalog) {
+    private FieldSurvey(@Nullable Catalog catalog) {
         this.catalog = catalog;
     }
 
     /** Surveys a snapshot from a parser that has not yet read a token. */
-    static FieldSurvey of(JsonParser in, JavaType record, Shape shape, Catalog catalog) throws IOException {
+    static FieldSurvey of(JsonParser in, JavaType record, Shape shape, @Nullable Catalog catalog) throws IOException {
         var survey = new FieldSurvey(catalog);
         in.nextToken();
         survey.visit(in, record, shape);
         return survey;
     }
 
+    /** Surveys a log entry from a parser that has not yet read a token. */
+    static FieldSurvey ofEntry(JsonParser in, JavaType type) throws IOException {
+        return of(in, type, Shape.PLAIN, null);
+    }
+
+    /** Describes the first field of an entry that seems to have been renamed to one of the given qualified names. */
+    Optional<String> renamingTo(Set<String> names) {
+        return classes.values().stream()
+                .flatMap(fields -> fields.renamingTo(names).stream())
+                .findFirst();
+    }
+
+    /** Describes the first value of an entry that nothing reads. */
+    Optional<String> unread() {
+        return classes.values().stream()
+                .flatMap(fields -> fields.describeUnread().stream())
+                .findFirst();
+    }
+
     /** Returns the name of a field in {@link #NULLS}. */
     static String qualifiedName(Class<?> owner, Members.Member member) {
-        return owner.getSimpleName() + "." + member.key();
+        return qualifiedName(owner, member.key());
+    }
+
+    static String qualifiedName(Class<?> owner, String key) {
+        return owner.getSimpleName() + "." + key;
     }
 
     /** Returns false if it is certain that {@link #renaming} finds nothing. */
@@ -101,7 +126,7 @@ final class FieldSurvey {
             visit(in, ShapeReader.contentOf(declared), Shape.PLAIN);
             return;
         }
-        var named = kind == null ? null : catalog.classNamed(kind);
+        var named = kind == null || catalog == null ? null : catalog.classNamed(kind);
         var type =
                 named != null && declared.isTypeOrSuperTypeOf(named) ? ShapeReader.narrow(declared, named) : declared;
         if (in.hasToken(JsonToken.START_ARRAY) || type.isMapLikeType() || shape.items() != null) {
@@ -157,7 +182,7 @@ final class FieldSurvey {
                 nulls.add(in.getText());
                 in.skipChildren();
             }
-        } else if (name.equals(Shape.FIELD) || (name.equals(PayloadType.FIELD) && !fields.reads(name))) {
+        } else if (name.equals(Shape.FIELD) || name.equals(EntryFields.STAMP) || (name.equals(PayloadType.FIELD) && !fields.reads(name))) {
             in.skipChildren();
         } else if (fields.reads(name)) {
             var member = fields.addProperty(name);
@@ -166,7 +191,7 @@ final class FieldSurvey {
             } else {
                 visit(in, member.typeIn(owner), shape.member(name));
             }
-        } else {
+        } else if (catalog != null || !in.hasToken(JsonToken.VALUE_NULL)) { // an entry loses nothing with a null
             fields.addUnread(name, checksum(in));
         }
     }

@@ -231,7 +231,7 @@ public final class JsonRecords<R> {
         return new IllegalArgumentException(cannotRead() + TrustedJson.explain(cause), cause);
     }
 
-    private String cannotRead() {
+    String cannotRead() {
         return "the JSON cannot be read as a " + types.protocol().getName() + ": ";
     }
 }

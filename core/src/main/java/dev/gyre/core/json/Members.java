@@ -113,6 +113,7 @@ final class Members {
     }
 
     private final List<Member> all = new ArrayList<>();
+    private final List<Member> optionals = new ArrayList<>();
     private final List<Member> transients = new ArrayList<>();
     private final List<String> ignored;
     private final boolean overridesEquals;
@@ -226,6 +227,9 @@ final class Members {
                 .map(alias -> List.of(alias.value()))
                 .orElse(List.of());
         all.add(new Member(field, accessor, resolve(field, owner), jsonName, !annotations.isEmpty(), aliases));
+        if (jsonName != null && read.filter(property -> !property.isRequired()).isPresent()) {
+            optionals.add(all.getLast());
+        }
     }
 
     private static Optional<BeanPropertyDefinition> find(List<BeanPropertyDefinition> properties, Field field) {
@@ -293,6 +297,16 @@ final class Members {
     /** Returns the fields that can be read, without those of JDK superclasses. */
     List<Member> all() {
         return all;
+    }
+
+    /** Returns the fields that Jackson leaves at a default if the JSON lacks them. */
+    List<Member> optionals() {
+        return optionals;
+    }
+
+    /** Returns the names that an annotation tells Jackson to ignore. */
+    List<String> ignoredNames() {
+        return ignored;
     }
 
     /** Returns the field that a snapshot stores under a name, or null if there is none. */

@@ -8,6 +8,7 @@ import dev.gyre.core.Internal;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.ObjectCodec;
 import dev.gyre.core.codec.PayloadType;
+import dev.gyre.core.codec.RenamedField;
 import dev.gyre.core.codec.TrustedJson;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -216,7 +217,7 @@ public final class StateCodec<S> {
     private void requireNoRenaming(FieldSurvey fields, Optional<FieldSurvey> rewritten) {
         var renaming = fields.renaming(rewritten);
         if (renaming.isPresent()) {
-            throw records.unreadable(new IOException(renaming.get()));
+            throw new RenamedField(records.cannotRead() + renaming.get());
         }
     }
 

@@ -107,17 +107,45 @@ final class StoredFields {
         if (!mayShowRenaming(nulls)) {
             return Optional.empty();
         }
+        var lacking = new ArrayList<>(lacking(nulls));
+        lacking.removeIf(member -> member.jsonName() == null
+                && rewritten.filter(again -> !again.present.contains(member)).isPresent());
+        boolean isCertain = lacking.stream().anyMatch(members::isAlwaysStored);
+        var unknown = unknownNames(isCertain, rewritten);
+        return unknown.isEmpty() || lacking.isEmpty() ? Optional.empty() : Optional.of(describe(unknown, lacking));
+    }
+
+    /** Describes the fields of a log entry that seem to have been renamed to one of the given qualified names. */
+    Optional<String> renamingTo(Set<String> names) {
+        var lacking = members.all().stream()
+                .filter(member -> !present.contains(member) && names.contains(FieldSurvey.qualifiedName(type, member)))
+                .toList();
+        var unknown = lacking.isEmpty() ? List.<String>of() : unknownNames(false, Optional.empty());
+        return unknown.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the entry has " + difference(unknown, lacking) + ". If a component was renamed,"
+                        + " annotate it in the newer program with @JsonProperty and its old name. If one was removed on"
+                        + " purpose, name it in @JsonIgnoreProperties on the class");
+    }
+
+    /** Describes the values of a log entry that nothing reads, unless the class declares that it ignores them. */
+    Optional<String> describeUnread() {
+        var unknown = unknownNames(false, Optional.empty());
+        return unknown.isEmpty() ? Optional.empty() : Optional.of(notRead(unknown));
+    }
+
+    /** @param isCertain whether a field is lacking that would have been stored with any value */
+    private List<String> unknownNames(boolean isCertain, Optional<StoredFields> rewritten) {
+        if (unread.isEmpty()) {
+            return List.of();
+        }
         var description = Json.MAPPER.getSerializationConfig().introspect(Json.MAPPER.constructType(type));
         var written = description.findProperties();
         if (members.hasOwnForm()
                 || description.findAnyGetter() != null
                 || written.stream().anyMatch(this::isInlined)) {
-            return Optional.empty(); // the names in its JSON are not those of its fields
+            return List.of(); // the names in its JSON are not those of its fields
         }
-        var lacking = new ArrayList<>(lacking(nulls));
-        lacking.removeIf(member -> member.jsonName() == null
-                && rewritten.filter(again -> !again.present.contains(member)).isPresent());
-        boolean isCertain = lacking.stream().anyMatch(members::isAlwaysStored);
         List<String> unknown = new ArrayList<>();
         unread.forEach((name, checksum) -> {
             boolean hasGetter = written.stream()
@@ -132,7 +160,7 @@ final class StoredFields {
                 unknown.add(Trail.abridge(name));
             }
         });
-        return unknown.isEmpty() || lacking.isEmpty() ? Optional.empty() : Optional.of(describe(unknown, lacking));
+        return unknown;
     }
 
     private boolean isInlined(BeanPropertyDefinition property) {
@@ -142,12 +170,20 @@ final class StoredFields {
 
     private String describe(List<String> unknown, List<Members.Member> lacking) {
         var oldName = quoted(unknown.subList(0, 1));
-        return "the snapshot has " + quoted(unknown) + ", which " + type.getName() + " does not read, and lacks "
-                + quoted(lacking.stream().map(Members.Member::key).toList()) + ", which that class has. If a field was"
+        return "the snapshot has " + difference(unknown, lacking) + ". If a field was"
                 + " renamed, annotate it with @JsonAlias(" + oldName + "), or with @JsonProperty(" + oldName
                 + ") if its visibility or its getter has changed too. If a field was removed and another added on"
                 + " purpose, annotate the class with @JsonIgnoreProperties({" + quoted(unknown)
                 + "}). See docs/reference/state.md";
+    }
+
+    private String difference(List<String> unknown, List<Members.Member> lacking) {
+        return notRead(unknown) + ", and lacks "
+                + quoted(lacking.stream().map(Members.Member::key).toList()) + ", which that class has";
+    }
+
+    private String notRead(List<String> unknown) {
+        return quoted(unknown) + ", which " + type.getName() + " does not read";
     }
 
     private static String quoted(List<String> names) {

@@ -1,10 +1,12 @@
 package dev.gyre.raft.adapter;
 
 import dev.gyre.core.Request;
+import dev.gyre.core.json.EntryFields;
 import dev.gyre.core.json.JsonRecords;
 import dev.gyre.raft.replicated.Command;
 import dev.gyre.raft.storage.EntryCodec;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /** Encodes a command as a JSON array of two objects: the client, and the request in the same form as in a message. */
 public final class CommandCodec<M> implements EntryCodec<Command<M>> {
@@ -31,7 +33,7 @@ public final class CommandCodec<M> implements EntryCodec<Command<M>> {
     @Override
     public byte[] encode(Command<M> command) {
         var client = clients.encode(command.client());
-        var request = requests.encode(command.request());
+        var request = EntryFields.of(command.request().getClass()).stamp(requests.encode(command.request()));
         return ByteBuffer.allocate(client.length + request.length + "[,]".length())
                 .put((byte) '[')
                 .put(client)
@@ -51,9 +53,14 @@ public final class CommandCodec<M> implements EntryCodec<Command<M>> {
         if (request >= requestEnd || bytes[0] != '[' || bytes[clientEnd] != ',' || bytes[requestEnd] != ']') {
             throw new IllegalArgumentException(NOT_A_COMMAND);
         }
-        return new Command<>(
-                clients.decode(bytes, client, clientEnd - client),
-                requests.decode(bytes, request, requestEnd - request));
+        var decoded = requests.decode(bytes, request, requestEnd - request);
+        EntryFields.of(decoded.getClass()).requireNoRenaming(bytes, request, requestEnd);
+        return new Command<>(clients.decode(bytes, client, clientEnd - client), decoded);
+    }
+
+    @Override
+    public Optional<String> unreadIn(byte[] bytes) {
+        return EntryFields.unreadIn(requests, bytes, endOfObject(bytes, 1) + 1, bytes.length - 1);
     }
 
     /** Returns the offset after the object that starts at {@code from}, without validating its content. */

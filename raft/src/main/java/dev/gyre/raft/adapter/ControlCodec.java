@@ -8,6 +8,7 @@ import dev.gyre.raft.replicated.Command;
 import dev.gyre.raft.storage.EntryCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -77,9 +78,16 @@ public final class ControlCodec<M> implements EntryCodec<Command<M>> {
 
     @Override
     public Command<M> decode(byte[] bytes) {
-        boolean isControl =
-                bytes.length > PREFIX.length && Arrays.equals(bytes, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
-        return isControl ? commandOf(Lazy.ENTRIES.decode(bytes).control()) : counted(commands.decode(bytes), bytes);
+        return isControl(bytes) ? commandOf(Lazy.ENTRIES.decode(bytes).control()) : counted(commands.decode(bytes), bytes);
+    }
+
+    private static boolean isControl(byte[] bytes) {
+        return bytes.length > PREFIX.length && Arrays.equals(bytes, 0, PREFIX.length, PREFIX, 0, PREFIX.length);
+    }
+
+    @Override
+    public Optional<String> unreadIn(byte[] bytes) {
+        return isControl(bytes) ? Optional.empty() : commands.unreadIn(bytes);
     }
 
     @Override

@@ -51,6 +51,9 @@ public final class ApplyQueue<E> implements ApplyBacklog {
         /** Closes a committed proposal that is being delivered, and returns its proposer if it was open here. */
         @Nullable Proposer claim(Proposal<E> proposal);
 
+        /** Reports an entry that has been decoded and sent to the service. */
+        default void delivered(Proposal<E> proposal) {}
+
         /** Reports that the next entry to be delivered is the first of {@code term}. */
         void termReached(long term);
 
@@ -486,6 +489,7 @@ public final class ApplyQueue<E> implements ApplyBacklog {
         stateIndex = index;
         appliedCount++;
         send(new RaftEvent.Committed<>(index, term, proposal.value(), proposer != null));
+        listener.delivered(proposal);
         if (proposer instanceof Proposer.ByPromise(var promise)) {
             sent++;
             sentCompletions++;

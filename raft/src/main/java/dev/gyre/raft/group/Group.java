@@ -127,6 +127,7 @@ public final class Group<E> implements JoiningReplica<E> {
     private final Readiness readiness;
     private final GroupHealth health;
     private final LeadershipPolicy leadershipPolicy;
+    private final IgnoredFields ignoredFields;
     private final SimulationHooks hooks;
     private final BatchThrottle batchThrottle;
     private final LogMemoryBudget.Share memoryShare;
@@ -185,6 +186,7 @@ public final class Group<E> implements JoiningReplica<E> {
                 shared.health().stallTimeoutNanos(),
                 loop.nowNanos(),
                 new LeadingReplica());
+        this.ignoredFields = new IgnoredFields(loop.nodeId(), options);
         this.hooks = SimulationHooks.of(shared.node());
         this.batchThrottle = new BatchThrottle(census);
         this.memoryShare = shared.memoryBudget().share(this::compactLog);
@@ -379,6 +381,7 @@ public final class Group<E> implements JoiningReplica<E> {
     private List<Problem> ownProblems() {
         var problems = new ArrayList<>(running == null ? List.<Problem>of() : running.filter.problems());
         problems.addAll(membershipChanges.problems(this::liveMembers, shared.node().peers()::addressOf));
+        ignoredFields.problem().ifPresent(problems::add);
         for (var damage : logWriter.damages()) {
             problems.add(RaftProblem.LOG_DAMAGED.problem(damage + ". The next snapshot replaces the damaged data; check the disk"));
         }
@@ -1047,12 +1050,18 @@ public final class Group<E> implements JoiningReplica<E> {
         }
 
         @Override
+        public void delivered(Proposal<E> proposal) {
+            ignoredFields.delivered(proposal.bytes());
+        }
+
+        @Override
         public void termReached(long term) {
             running().proposals.termReached(term);
         }
 
         @Override
         public void snapshotReached(long term) {
+            ignoredFields.restored();
             running().proposals.snapshotReached(term);
         }
 

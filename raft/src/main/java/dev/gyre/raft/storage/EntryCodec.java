@@ -1,7 +1,9 @@
 package dev.gyre.raft.storage;
 
+import dev.gyre.core.Internal;
 import dev.gyre.core.json.JsonRecords;
 import java.nio.ByteBuffer;
+import java.util.Optional;
 
 /**
  * The conversion between an application's log entries and the bytes that are stored and sent. {@link #json} and
@@ -109,35 +111,34 @@ public interface EntryCodec<E> {
     /**
      * Returns a codec that encodes a record, or the records of a sealed interface, as JSON in the same way as messages.
      * {@code docs/reference/state.md} lists the types that the components may have.
+     *
+     * <p>A later program may add an optional component, or remove a component. The codec refuses an entry in which a
+     * component seems to have been renamed, because its value would be lost: keep the stored name with
+     * {@code @JsonProperty}, or declare the removal with {@code @JsonIgnoreProperties}. For this check, the encoding of
+     * a record that can contain optional components has one further field.
      */
     static <E> EntryCodec<E> json(Class<E> records) {
-        var json = JsonRecords.of(records);
-        return new EntryCodec<>() {
-            @Override
-            public int maxBytes() {
-                return DEFAULT_MAX_BYTES;
-            }
+        return new JsonEntryCodec<>(JsonRecords.of(records), true);
+    }
 
-            @Override
-            public byte[] encode(E value) {
-                return json.encode(value);
-            }
+    /**
+     * Returns a codec like {@link #json} that does not look for renamed components.
+     *
+     * @hidden
+     */
+    @Internal
+    static <E> EntryCodec<E> uncheckedJson(Class<E> records) {
+        return new JsonEntryCodec<>(JsonRecords.of(records), false);
+    }
 
-            @Override
-            public E decode(byte[] bytes) {
-                return json.decode(bytes);
-            }
-
-            @Override
-            public void prepare() {
-                json.prepare();
-            }
-
-            @Override
-            public boolean isJson() {
-                return true;
-            }
-        };
+    /**
+     * Describes a value in an entry that {@link #decode} skips, because only the entry's writer knew it.
+     *
+     * @hidden
+     */
+    @Internal
+    default Optional<String> unreadIn(byte[] bytes) {
+        return Optional.empty();
     }
 
     /**

@@ -52,7 +52,7 @@ final class Admission<C> {
     }
 
     C decode(byte[] command) {
-        return Batch.decode(command, codecs, supportedVersion);
+        return Batch.decode(command, false, codecs, supportedVersion);
     }
 
     // ---- senders

@@ -11,6 +11,7 @@ import dev.gyre.replica.wire.Wire;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The commands of one request while they are checked. Each is decoded at most once, and may be withheld. */
@@ -48,8 +49,8 @@ final class Batch<C> {
      *
      * @throws RpcError if it is not a command of this program
      */
-    static <C> C decode(byte[] bytes, Codecs<C, ?> codecs, int supportedVersion) {
-        var result = Attempt.of(() -> codecs.decodeCommand(bytes));
+    static <C> C decode(byte[] bytes, boolean isFromCodec, Codecs<C, ?> codecs, int supportedVersion) {
+        var result = Attempt.of(() -> codecs.decodeCommand(bytes, isFromCodec));
         if (result.failure().isEmpty() && result.get() != null) {
             return result.get();
         }
@@ -70,9 +71,17 @@ final class Batch<C> {
         for (int i = 0; i < decoded.length; i++) {
             if (commands.get(i) instanceof Command.Sent sent) {
                 try {
-                    C command = decoded[i] == null ? decode(sent.bytes(), codecs, supportedVersion) : (C) decoded[i];
+                    boolean isNew = decoded[i] == null;
+                    C command = isNew ? decode(sent.bytes(), request.isOrdered(), codecs, supportedVersion) : (C) decoded[i];
                     decoded[i] = command;
-                    check.apply(command, sent, request.first() + i);
+                    var logged = sent;
+                    if (isNew && !request.isOrdered() && codecs.commandFields().isPresent()) {
+                        logged = encodeAgain(command);
+                        changed = changed == null ? new ArrayList<>(commands) : changed;
+                        changed.set(i, logged);
+                        decoded[i] = decode(logged.bytes(), true, codecs, supportedVersion); // as the others will
+                    }
+                    check.apply((C) Objects.requireNonNull(decoded[i]), logged, request.first() + i);
                 } catch (RpcError refusal) {
                     if (refusal.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)) {
                         throw refusal;
@@ -85,6 +94,15 @@ final class Batch<C> {
         }
         if (changed != null) {
             request = request.with(changed);
+        }
+    }
+
+    /** Replaces the JSON of a foreign client with that of the codec, in which a later program can detect a renaming. */
+    private Command.Sent encodeAgain(C command) {
+        try {
+            return new Command.Sent(codecs.encodeCommand(command));
+        } catch (IllegalArgumentException e) {
+            throw new RpcError(ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage()));
         }
     }
 

@@ -160,7 +160,7 @@ final class Recovery {
 
     /** Returns what an operator has to know while the machine is halted. */
     Optional<Problem> problem() {
-        return failure.map(cause -> RaftProblem.MACHINE_HALTED.problem("the machine of " + node.nodeId() + " has halted at index "
+        return failure.map(cause -> cause.code().problem("the machine of " + node.nodeId() + " has halted at index "
                 + cause.call().logIndex()
                 + ", because " + cause.description()
                 + ". If the group has not gone on within seconds, run a program that can apply the command, or"

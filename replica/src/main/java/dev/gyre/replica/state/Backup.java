@@ -91,6 +91,7 @@ record Backup(
                         Binary.readList(ByteBuffer::getLong, in),
                         Binary.readList(TimerTable.Pending::read, in)));
         backup.requireFits(program);
+        program.codecs().requireNoRenaming(backup::timers);
         return backup;
     }
 

@@ -98,7 +98,7 @@ final class Calls<C, R> {
         while (ledger.timers().nextDeadlineNanos() <= ledger.timeNanos()) {
             var timer = ledger.timers().first();
             ledger.cancel(timer.key());
-            var unused = apply(timer.command(), null, 0, timer.key());
+            var unused = apply(timer.command(), true, null, 0, timer.key());
         }
     }
 
@@ -126,14 +126,15 @@ final class Calls<C, R> {
     /**
      * Applies a command.
      *
+     * @param isFromCodec see {@link Codecs#decodeCommand}
      * @param decoded the command, if it has been decoded already
      */
-    Answer apply(byte[] bytes, @Nullable C decoded, long session) {
-        return apply(bytes, decoded, session, null);
+    Answer apply(byte[] bytes, boolean isFromCodec, @Nullable C decoded, long session) {
+        return apply(bytes, isFromCodec, decoded, session, null);
     }
 
     /** @param timer the key of the timer whose command it is, which has no session */
-    private Answer apply(byte[] bytes, @Nullable C decoded, long session, @Nullable String timer) {
+    private Answer apply(byte[] bytes, boolean isFromCodec, @Nullable C decoded, long session, @Nullable String timer) {
         var reason = begin();
         if (reason != null) {
             if (timer != null) {
@@ -143,7 +144,7 @@ final class Calls<C, R> {
         }
         C command;
         try {
-            command = decoded != null ? decoded : codecs.decodeCommand(bytes);
+            command = decoded != null ? decoded : codecs.decodeCommand(bytes, isFromCodec);
         } catch (Exception | Error failure) {
             throw halt("this program cannot decode a command" + originOf(timer), failure);
         }

@@ -2,10 +2,15 @@ package dev.gyre.replica.state;
 
 import com.fasterxml.jackson.databind.JavaType;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.RenamedField;
+import dev.gyre.core.json.EntryFields;
+import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.replica.Machine;
 import dev.gyre.replica.wire.JsonProtocol;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -13,8 +18,9 @@ import java.util.stream.Stream;
  *
  * @param commandType the declared type of the commands
  * @param replyType the declared type of the replies and events
+ * @param commandFields the check for renamed components, if the commands are in the default JSON and need it
  */
-public record Codecs<C, R>(JavaType commandType, JavaType replyType, EntryCodec<C> commands, EntryCodec<R> replies) {
+public record Codecs<C, R>(JavaType commandType, JavaType replyType, EntryCodec<C> commands, EntryCodec<R> replies, Optional<EntryFields> commandFields) {
     /**
      * Returns the codecs for the types that a machine's class declares. JSON is used where no codec is given.
      *
@@ -31,7 +37,10 @@ public record Codecs<C, R>(JavaType commandType, JavaType replyType, EntryCodec<
                 types[0],
                 types[1],
                 commands.orElseGet(() -> JsonValueCodec.of(types[0])),
-                replies.orElseGet(() -> JsonValueCodec.of(types[1])));
+                replies.orElseGet(() -> JsonValueCodec.of(types[1])),
+                commands.isPresent()
+                        ? Optional.empty()
+                        : Optional.of(EntryFields.of(types[0])).filter(EntryFields::hasOptionals));
     }
 
     public JsonProtocol json() {
@@ -44,11 +53,44 @@ public record Codecs<C, R>(JavaType commandType, JavaType replyType, EntryCodec<
     }
 
     public byte[] encodeCommand(C command) {
-        return unshared(commands.encode(command), commands);
+        var bytes = unshared(commands.encode(command), commands);
+        return commandFields.isEmpty() ? bytes : fieldsOf(command).stamp(bytes);
     }
 
-    public C decodeCommand(byte[] bytes) {
-        return commands.decode(unshared(bytes, commands));
+    /**
+     * Decodes a command.
+     *
+     * @param isFromCodec whether the bytes are known to come from {@link #encodeCommand} of some program. Other clients
+     *     may omit components and add fields at will, so that nothing follows from the names in their JSON
+     * @throws RenamedField if a component seems to have been renamed since the command was encoded
+     */
+    public C decodeCommand(byte[] bytes, boolean isFromCodec) {
+        var command = commands.decode(unshared(bytes, commands));
+        if (commandFields.isPresent() && (isFromCodec || EntryFields.isStamped(bytes))) {
+            fieldsOf(command).requireNoRenaming(bytes, 0, bytes.length);
+        }
+        return command;
+    }
+
+    /** The stamp of a sealed interface would list the components of all its records. */
+    private EntryFields fieldsOf(C command) {
+        return commandType.hasGenericTypes() ? commandFields.orElseThrow() : EntryFields.of(command.getClass());
+    }
+
+    /**
+     * Checks stored timers before their state is used. Any other defect of a timer halts the machine only if it fires.
+     *
+     * @throws RenamedField if a component seems to have been renamed since a timer was scheduled
+     */
+    void requireNoRenaming(Supplier<List<TimerTable.Pending>> timers) {
+        if (commandFields.isPresent()) {
+            for (var timer : timers.get()) {
+                var decoded = Attempt.of(() -> decodeCommand(timer.command(), true));
+                if (decoded.failure().orElse(null) instanceof RenamedField renamed) {
+                    throw renamed;
+                }
+            }
+        }
     }
 
     public byte[] encodeReply(R reply) {

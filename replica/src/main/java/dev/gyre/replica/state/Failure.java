@@ -1,5 +1,9 @@
 package dev.gyre.replica.state;
 
+import dev.gyre.core.NodeProblem;
+import dev.gyre.core.ProblemCode;
+import dev.gyre.core.codec.RenamedField;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.wire.Call;
 import java.util.Optional;
 
@@ -8,4 +12,9 @@ import java.util.Optional;
  *
  * @param description says what has failed and why, as a clause
  */
-public record Failure(Call call, String description, Optional<Throwable> cause) {}
+public record Failure(Call call, String description, Optional<Throwable> cause) {
+    /** Returns the code with which the halt is reported. */
+    public ProblemCode code() {
+        return cause.orElse(null) instanceof RenamedField ? NodeProblem.FIELD_RENAMED : RaftProblem.MACHINE_HALTED;
+    }
+}

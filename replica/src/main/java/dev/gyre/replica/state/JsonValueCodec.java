@@ -33,7 +33,7 @@ final class JsonValueCodec<T> implements EntryCodec<T> {
         ValueTypeCheck.ofValue(type);
         boolean isMessage = !type.hasGenericTypes()
                 && (raw.isRecord() || (SealedTypes.includes(raw) && !SealedTypes.isOfKotlin(raw)));
-        return isMessage ? new Messages<>(raw, EntryCodec.json(raw)) : new JsonValueCodec<>(type);
+        return isMessage ? new Messages<>(raw, EntryCodec.uncheckedJson(raw)) : new JsonValueCodec<>(type);
     }
 
     @Override

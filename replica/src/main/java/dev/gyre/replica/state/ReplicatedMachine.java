@@ -251,7 +251,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
                     decoded = (C) batch.decoded()[place];
                     batch.decoded()[place] = null;
                 }
-                yield calls.apply(bytes, decoded, batch.first().session());
+                // Only the Java client asks for order.
+                yield calls.apply(bytes, batch.isOrdered(), decoded, batch.first().session());
             }
         };
     }
@@ -363,7 +364,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
 
     Optional<Problem> obstacle() {
         return failure.map(halt ->
-                RaftProblem.MACHINE_HALTED.problem("the state machine has halted at index " + halt.call().logIndex() + ", because " + halt.description()));
+                halt.code().problem("the state machine has halted at index " + halt.call().logIndex() + ", because " + halt.description()));
     }
 
     // ---- reads
@@ -445,6 +446,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     /** Continues with a stored state, which must belong to this group. */
     void replace(S stored, Ledger storedLedger, long index) {
         program.requireSupported(storedLedger.counters.version);
+        codecs.requireNoRenaming(storedLedger.timers()::toList);
         if (storedLedger.counters.group != 0) {
             requireSameGroup(storedLedger.counters.group);
         }

@@ -171,7 +171,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         this.initialSavepoint = new InitialSavepoint(node.nodeId(), state);
         var defaults = RaftSettings.defaults();
         var members = flags.initialMembers(node.nodeId(), node.nodeIds(), settings.controllers());
-        var options = RaftOptions.of(EntryCodec.json(ControlEntry.class))
+        var options = RaftOptions.of(EntryCodec.uncheckedJson(ControlEntry.class))
                 .named(group)
                 .members(members)
                 .settings(new RaftSettings(

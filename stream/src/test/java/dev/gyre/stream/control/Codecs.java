@@ -5,7 +5,7 @@ import dev.gyre.raft.storage.EntryCodec;
 
 /** Passes entries and messages through their encoding, as the network would. */
 final class Codecs {
-    private static final EntryCodec<ControlEntry> ENTRIES = EntryCodec.json(ControlEntry.class);
+    private static final EntryCodec<ControlEntry> ENTRIES = EntryCodec.uncheckedJson(ControlEntry.class);
     private static final JsonRecords<Report> REPORTS = JsonRecords.of(Report.class);
 
     private Codecs() {}

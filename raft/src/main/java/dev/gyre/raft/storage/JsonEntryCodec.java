@@ -1,0 +1,47 @@
+package dev.gyre.raft.storage;
+
+import dev.gyre.core.json.EntryFields;
+import dev.gyre.core.json.JsonRecords;
+import java.util.Optional;
+
+/**
+ * The JSON codec of records.
+ *
+ * @param checksFields whether entries are stamped and checked by {@link EntryFields}
+ */
+record JsonEntryCodec<E>(JsonRecords<E> records, boolean checksFields) implements EntryCodec<E> {
+    @Override
+    public int maxBytes() {
+        return DEFAULT_MAX_BYTES;
+    }
+
+    @Override
+    public byte[] encode(E value) {
+        var json = records.encode(value);
+        return checksFields ? EntryFields.of(value.getClass()).stamp(json) : json;
+    }
+
+    @Override
+    public E decode(byte[] bytes) {
+        var value = records.decode(bytes);
+        if (checksFields) {
+            EntryFields.of(value.getClass()).requireNoRenaming(bytes, 0, bytes.length);
+        }
+        return value;
+    }
+
+    @Override
+    public Optional<String> unreadIn(byte[] bytes) {
+        return EntryFields.unreadIn(records, bytes, 0, bytes.length);
+    }
+
+    @Override
+    public void prepare() {
+        records.prepare();
+    }
+
+    @Override
+    public boolean isJson() {
+        return true;
+    }
+}

@@ -1,0 +1,150 @@
+package dev.gyre.raft;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.gyre.core.Problem;
+import dev.gyre.core.Request;
+import dev.gyre.core.json.JsonRecords;
+import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
+import dev.gyre.core.simulation.Simulation;
+import dev.gyre.raft.adapter.CommandCodec;
+import dev.gyre.raft.adapter.ControlCodec;
+import dev.gyre.raft.replicated.Command;
+import dev.gyre.raft.storage.EntryCodec;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Entries that one program has written, and another one reads. */
+@SuppressWarnings("SameNameButDifferent") // The programs have the same records.
+class ChangedEntriesTest {
+    interface Original {
+        record Put(Optional<String> note, @Nullable String tag) {}
+
+        record Batch(Map<String, List<Put>> puts) {}
+    }
+
+    interface Renamed {
+        record Put(Optional<String> remark, @Nullable String label) {}
+
+        record Batch(Map<String, List<Put>> puts) {}
+    }
+
+    interface Annotated {
+        record Put(@JsonProperty("note") Optional<String> remark, @JsonAlias("tag") @Nullable String label) {}
+    }
+
+    interface Reduced {
+        record Put(@Nullable String tag) {}
+    }
+
+    interface Replaced {
+        @JsonIgnoreProperties("note")
+        record Put(Optional<Long> count, @Nullable String tag) {}
+    }
+
+    private static final String RENAMED = "[field-renamed]";
+    private static final Original.Put NOTED = new Original.Put(Optional.of("n"), null);
+    private static final Original.Put TAGGED = new Original.Put(Optional.empty(), "t");
+
+    @SuppressWarnings("unchecked") // A record's class is its type.
+    private static <T> byte[] encode(T entry) {
+        return EntryCodec.json((Class<T>) entry.getClass()).encode(entry);
+    }
+
+    private static <T> T readAs(Class<T> type, Object entry) {
+        return EntryCodec.json(type).decode(encode(entry));
+    }
+
+    @Test
+    void renamedComponentIsRefusedAtAnyDepthIfItHasAValue() {
+        assertThatThrownBy(() -> readAs(Renamed.Put.class, NOTED)).hasMessageContainingAll(RENAMED, "note", "remark");
+        assertThatThrownBy(() -> readAs(Renamed.Put.class, TAGGED)).hasMessageContainingAll(RENAMED, "tag", "label");
+        assertThatThrownBy(() -> readAs(Renamed.Batch.class, new Original.Batch(Map.of("a", List.of(NOTED)))))
+                .hasMessageContaining(RENAMED);
+        assertThat(readAs(Renamed.Put.class, new Original.Put(Optional.empty(), null)))
+                .isEqualTo(new Renamed.Put(Optional.empty(), null));
+    }
+
+    @Test
+    void annotationsDeclareAnIntendedChange() {
+        assertThat(readAs(Annotated.Put.class, NOTED).remark()).contains("n");
+        assertThat(readAs(Annotated.Put.class, TAGGED).label()).isEqualTo("t");
+        assertThat(readAs(Replaced.Put.class, NOTED).count()).isEmpty();
+        assertThat(readAs(Original.Put.class, new Replaced.Put(Optional.of(1L), "t")))
+                .isEqualTo(TAGGED);
+        assertThat(EntryCodec.json(Replaced.Put.class).unreadIn(encode(NOTED))).isEmpty();
+    }
+
+    @Test
+    void componentMayBeAddedOrRemovedBesideOneThatIsNull() {
+        assertThat(readAs(Reduced.Put.class, NOTED)).isEqualTo(new Reduced.Put(null));
+        assertThat(readAs(Original.Put.class, new Reduced.Put("t"))).isEqualTo(TAGGED);
+    }
+
+    @Test
+    void entriesWithAndWithoutAStampAreReadByBothReleases() {
+        var released = "{\"type\":\"put\",\"note\":\"n\"}".getBytes(UTF_8);
+        assertThat(EntryCodec.json(Original.Put.class).decode(released)).isEqualTo(NOTED);
+        assertThatThrownBy(() -> EntryCodec.json(Renamed.Put.class).decode(released))
+                .hasMessageContaining(RENAMED);
+
+        assertThat(encode(NOTED)).asString(UTF_8).isEqualTo("{\"type\":\"put\",\"note\":\"n\",\"@known\":\"7yiZ.IVoo.\"}");
+        assertThat(JsonRecords.of(Original.Put.class).decode(encode(NOTED))).isEqualTo(NOTED);
+    }
+
+    @Test
+    void requestsOfAReplicatedNodeAreCheckedToo() {
+        var command = new Command<>(new Request("c1", OptionalLong.of(1)), NOTED);
+        var bytes = new CommandCodec<>(Original.Put.class).encode(command);
+        assertThatThrownBy(() -> new CommandCodec<>(Renamed.Put.class).decode(bytes))
+                .hasMessageContaining(RENAMED);
+
+        var reduced = new ControlCodec<>(new CommandCodec<>(Reduced.Put.class));
+        assertThat(reduced.decode(bytes).request()).isEqualTo(new Reduced.Put(null));
+        assertThat(reduced.unreadIn(bytes)).get().asString().contains("note");
+    }
+
+    /** Commits an entry, restarts the node with another program, and returns its findings. */
+    private static <E> List<Problem> replayAs(Class<E> type) {
+        var lives = new ArrayList<RaftService<?>>();
+        var proposers = new ArrayList<Runnable>();
+        Simulation.<HostMessage, Object>of(HostMessage.class, node -> {
+                    if (lives.isEmpty()) {
+                        var raft = RaftService.embed(node, RaftOptions.of(Original.Put.class), event -> event);
+                        proposers.add(() -> raft.propose(NOTED));
+                        lives.add(raft);
+                    } else {
+                        lives.add(RaftService.embed(node, RaftOptions.of(type), event -> event));
+                    }
+                    return (event, network) -> {};
+                })
+                .nodes(1)
+                .faults(FaultPlan.NONE)
+                .chaos(Duration.ofSeconds(6))
+                .run(1, run -> {
+                    run.after(Duration.ofSeconds(1), () -> proposers.getFirst().run());
+                    run.after(Duration.ofSeconds(2), () -> run.inject(new Fault.Crash("n0")));
+                    run.after(Duration.ofSeconds(3), () -> run.inject(new Fault.Restart("n0")));
+                });
+        return lives.getLast().findings();
+    }
+
+    @Test
+    void nodeStopsAtARenamedComponentAndReportsAnUnknownOne() {
+        assertThat(replayAs(Original.Put.class)).isEmpty();
+        assertThat(replayAs(Reduced.Put.class)).map(Problem::code).containsExactly("entry-field-ignored");
+        assertThatThrownBy(() -> replayAs(Renamed.Put.class)).hasStackTraceContaining(RENAMED);
+    }
+}
