@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 /**
  * A blocking client that administers a group of {@code Replica}s, of {@link dev.gyre.raft.replicated.ReplicatedNode}s,
  * or of services with a {@link dev.gyre.raft.replicated.GroupAdmin}, through any of its members. For one of the further
- * groups of replicas, use {@link Cluster#withGroup}. This adds a node that was started with {@code --join}, and then takes a backup:
+ * groups of replicas, use {@link Cluster#withGroup}. This adds a node that was started with
+ * {@code --cluster-state existing}, and then takes a backup:
  *
  * <pre>{@code
  * var cluster = Cluster.at(addresses).withTimeout(Duration.ofSeconds(30));
@@ -148,7 +149,8 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /**
-     * Adds a node that was started with {@code --join}, and waits until it has caught up and votes.
+     * Adds a node that was started with {@code --cluster-state existing}, and waits until it has caught up and
+     * votes.
      *
      * @param node the id of the new member
      * @param address where the node listens, as {@code host:port}. It may be empty if the node has already contacted

@@ -347,7 +347,7 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
     }
 
     /**
-     * Adds a node that was started with {@code --join} as a voter. Any member accepts the request.
+     * Adds a node that was started with {@code --cluster-state existing} as a voter. Any member accepts the request.
      *
      * @param address the {@code host:port} at which the node listens
      * @return a future that succeeds when the node has caught up and the change is committed

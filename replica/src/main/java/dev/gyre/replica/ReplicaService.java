@@ -36,8 +36,8 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>It serves the {@link ReplicaProtocol} and the {@link Admin} protocol. A node whose arguments
- * include {@code --join} waits to be added to an existing group. A simulation compares the states of the replicas, and
- * fails if they differ.
+ * include {@code --cluster-state existing} waits to be added to its group. A simulation compares the states of the
+ * replicas, and fails if they differ.
  *
  * <p>The constructor and all methods must be called on the node's thread. The service's signals are actions, which it
  * runs on that thread.

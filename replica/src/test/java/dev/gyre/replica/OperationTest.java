@@ -9,6 +9,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.NetOptions;
+import dev.gyre.net.NetSettings;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.GroupRequest;
 import dev.gyre.raft.replicated.Admin;
@@ -74,14 +75,14 @@ class OperationTest {
             assertThat(admin(cluster, "import", file.toString()))
                     .startsWith("1")
                     .contains("a backup of a Registry");
-            assertThat(admin(cluster, "status")).doesNotContain("a restore is in progress");
+            assertThat(admin(cluster, "status")).doesNotContain("[restore-in-progress]");
             assertThat(admin(cluster, "restore", file.toString(), "--group", "names"))
                     .startsWith("0");
             assertThat(groups)
                     .allMatch(group -> group.read(names -> names.values.size()).join() == 2);
             assertThat(cluster.get("n1").read(bank -> bank.balance("a")).join()).isEqualTo("1");
             assertThat(admin(cluster, "status", "--group", "other", "--timeout", "200ms"))
-                    .contains("has no group \"other\"");
+                    .contains("[unknown-group]", "other");
 
             var node = cluster.get("n0");
             assertThatThrownBy(() -> node.deleteGroup("names").join()).hasMessageContaining("close its replica first");
@@ -242,6 +243,28 @@ class OperationTest {
                                 .singleElement()
                                 .matches(meter ->
                                         meter.measure().iterator().next().getValue() == 1));
+            }
+        }
+    }
+
+    @Test
+    @Slow
+    void nodeOfAnExistingClusterWaitsToBeAddedToEachGroup(@TempDir Path data) {
+        try (var cluster = new NetCluster<Registry.Command, Optional<String>, Registry>(data, 1)) {
+            var main = cluster.start("n0", Registry.SPEC);
+            var further = main.addGroup("names", Registry.SPEC);
+            further.submit(new Registry.Put("a", "1")).join();
+
+            var address = NetCluster.freeAddress();
+            var settings = NetSettings.of("n1")
+                    .withPeers("n0=" + cluster.address("n0") + ",n1=" + address)
+                    .dataIn(data.resolve("n1"))
+                    .withArguments(List.of("--cluster-state", "existing"));
+            try (var joiner = Replica.start(settings, Registry.SPEC)) {
+                var joined = joiner.addGroup("names", Registry.SPEC);
+                main.addMember("n1", address.toString()).join();
+                further.addMember("n1", address.toString()).join();
+                assertThat(joined.query(new Registry.Get("a")).join()).contains("1");
             }
         }
     }

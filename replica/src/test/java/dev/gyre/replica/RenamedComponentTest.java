@@ -61,7 +61,7 @@ class RenamedComponentTest {
     private static final ReplicaSpec<Original.Note, String, Original> ORIGINAL =
             ReplicaSpec.of(Original.class, Original::new);
     private static final ReplicaSpec<Renamed.Note, String, Renamed> RENAMED =
-            ReplicaSpec.of(Renamed.class, Renamed::new).withRollback(true);
+            ReplicaSpec.of(Renamed.class, Renamed::new).withVersion(2).withRollback(true);
     private static final String CODE = "[field-renamed]";
 
     private final List<ReplicaService<?, ?, ?>> replicas = new ArrayList<>();
@@ -98,7 +98,7 @@ class RenamedComponentTest {
         deploy(script, RENAMED);
         script.then(() -> assertThat(replicas.getLast().findings()).map(Problem::code).containsExactly("field-renamed"));
         script.expectError(() -> replicas.getLast().read(machine -> true), CODE, "text", "body");
-        deploy(script, ReplicaSpec.of(Annotated.class, Annotated::new));
+        deploy(script, ReplicaSpec.of(Annotated.class, Annotated::new).withVersion(3));
         append(script, "b", "ab");
     }
 

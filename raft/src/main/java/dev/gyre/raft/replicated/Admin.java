@@ -77,8 +77,8 @@ public sealed interface Admin {
     record Member(String node, boolean voter, Optional<String> address) {}
 
     /**
-     * Adds a node that was started with {@code --join} as a voter. The reply, a {@link MembersOk}, is sent when the node
-     * has caught up and the change is committed.
+     * Adds a node that was started with {@code --cluster-state existing} as a voter. The reply, a {@link MembersOk},
+     * is sent when the node has caught up and the change is committed.
      *
      * @param node the id of the new member
      * @param address where the node listens, as {@code host:port}; if empty, the address that the node advertises
