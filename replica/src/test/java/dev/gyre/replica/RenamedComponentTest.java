@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.gyre.core.Problem;
+import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.storage.EntryCodec;
@@ -68,7 +69,9 @@ class RenamedComponentTest {
     private ReplicaSpec<?, ?, ?> program = ORIGINAL;
 
     private void run(Consumer<Script> scenario) {
-        Script.run(1, node -> Script.kept(new ReplicaService<>(node, program), replicas), scenario);
+        var simulation = Simulation.<ReplicaProtocol, Runnable>of(
+                ReplicaProtocol.class, node -> Script.kept(new ReplicaService<>(node, program), replicas));
+        Script.run(1, simulation.earlySnapshots(false), scenario); // a snapshot would spare a node the replay
     }
 
     private void deploy(Script script, ReplicaSpec<?, ?, ?> next) {

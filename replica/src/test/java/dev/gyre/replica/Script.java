@@ -51,7 +51,11 @@ final class Script {
     }
 
     static void run(long seed, ServiceFactory<ReplicaProtocol, Runnable> replicas, Consumer<Script> scenario) {
-        Simulation.of(ReplicaProtocol.class, replicas)
+        run(seed, Simulation.of(ReplicaProtocol.class, replicas), scenario);
+    }
+
+    static void run(long seed, Simulation<ReplicaProtocol, Runnable> simulation, Consumer<Script> scenario) {
+        simulation
                 .nodes(3)
                 .faults(FaultPlan.NONE)
                 .chaos(Duration.ofMinutes(5))
