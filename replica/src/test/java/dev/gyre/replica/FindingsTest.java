@@ -8,6 +8,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.health.Finding;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.health.Severity;
+import dev.gyre.core.simulation.Simulation;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,7 +48,7 @@ class FindingsTest {
             nodes.add(new Node(Health.of(node), main));
             return main;
         };
-        Script.run(1, factory, scenario);
+        Script.run(1, Simulation.of(ReplicaProtocol.class, factory).earlySnapshots(false), scenario);
     }
 
     private void expectEverywhere(Script script, String... codes) {
