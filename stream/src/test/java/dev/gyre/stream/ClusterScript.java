@@ -162,6 +162,10 @@ final class ClusterScript {
             Machines.reboot(run, node);
         }
 
+        void drain(String node) {
+            run.client().call(node, new Machines.Command.Drain(), PAUSE);
+        }
+
         Promise<Machines.Command> shutDown(String node) {
             return Machines.shutDown(run, node);
         }

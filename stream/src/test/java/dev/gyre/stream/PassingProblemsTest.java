@@ -14,6 +14,8 @@ import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.routes.JobRoute;
 import dev.gyre.stream.routes.JobRoutes;
 import dev.gyre.stream.snapshot.MemoryBuckets;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -120,5 +122,27 @@ class PassingProblemsTest {
 
             awaitCodes(running);
         }
+    }
+
+    @Test
+    void noticeOfTheLeaderEndsAtADrainedNodeToo(@TempDir Path folder) throws IOException {
+        var files = new WordFiles(folder);
+        for (var node : ClusterScript.NODES) {
+            files.append(node, "only-at-" + node);
+        }
+        var code = JobProblem.INPUT_NOT_SHARED.id();
+        new ClusterScript(3, node -> files.counting(files.following(node), "out"))
+                .after(Duration.ofSeconds(8), cluster -> {
+                    var follower = "n0".equals(cluster.status().leader()) ? "n1" : "n0";
+                    assertThat(cluster.codes(follower)).contains(code);
+                    cluster.drain(follower);
+                })
+                .then(cluster -> {
+                    for (var node : ClusterScript.NODES) {
+                        Files.delete(files.folder(node).resolve("only-at-" + node));
+                    }
+                })
+                .then(cluster -> assertThat(ClusterScript.NODES).flatMap(cluster::codes).doesNotContain(code))
+                .play();
     }
 }

@@ -3,6 +3,7 @@ package dev.gyre.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.raft.RaftGroups;
@@ -10,7 +11,10 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
+import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.TextFiles;
+import dev.gyre.stream.snapshot.MemoryBuckets;
 import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
@@ -220,5 +225,21 @@ class SavepointTest {
         assertThatThrownBy(() -> run(job().startingFrom(savepoint), once)).hasMessageContaining("checksum mismatch");
         Files.delete(object);
         assertThatThrownBy(() -> job().startingFrom(savepoint)).hasMessageContaining("lacks the file");
+    }
+
+    @Test
+    void secondSavepointIsRefusedWhileTheFirstIsWritten(@TempDir Path saved) throws InterruptedException {
+        var buckets = new MemoryBuckets(1);
+        var release = new CompletableFuture<Boolean>();
+        buckets.refuse(request -> request.startsWith("put jobs/job-idle/snapshot-") && release.join());
+        var idle = Job.named("idle", flow -> flow.source("in", new IdleSource()).sink("out", Sinks.forEach(any -> {})));
+        try (var running = LocalJob.start(idle.snapshotsIn(buckets.location("jobs")), LocalJob.Settings.workers(1))) {
+            var first = running.savepoint(saved.resolve("first"));
+            var second = running.savepoint(saved.resolve("second")).join();
+            release.complete(false);
+
+            assertThat(running.problemOf(second)).map(Problem::code).contains(JobProblem.SAVEPOINT_IN_PROGRESS.id());
+            assertThat(first.join()).isInstanceOf(Answer.Done.class);
+        }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSettings;
@@ -18,6 +19,7 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.io.TextFiles;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.query.Query;
@@ -162,7 +164,7 @@ class S3JobTest {
             assertThat(running.savepoint(savepoint).join())
                     .isInstanceOfSatisfying(
                             Answer.Refused.class,
-                            refused -> assertThat(refused.reason()).contains("name a new prefix"));
+                            refused -> assertThat(running.problemOf(refused)).map(Problem::code).contains(JobProblem.SAVEPOINT_LOCATION_UNUSABLE.id()));
         }
         assertThat(job("copy").check(savepoint).isCompatible()).isTrue();
         var copy = job("copy").startingFrom(savepoint).snapshotsIn(minio.location("copy"));
