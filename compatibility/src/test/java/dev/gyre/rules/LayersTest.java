@@ -246,6 +246,9 @@ class LayersTest {
                 .areTopLevelClasses()
                 .and()
                 .doNotHaveSimpleName("package-info")
+                .and()
+                // These read the package-private values of the settings classes, which would otherwise have to be public.
+                .haveNameNotMatching(".*[.](SettingsParser|ClusterLaunch|JobOverrides)")
                 .should()
                 .bePublic()
                 .check(CLASSES);

@@ -34,7 +34,7 @@ class MessageTextTest {
             "Coordinator", // drops a final period
             "SnapshotFailureReporter", // does not log a reason again if only its numbers differ
             // Parts of a text that the API defines.
-            "CallDispatcher", // the name of the leader in a refusal
+            "LeaderHint", // the name of the leader in a refusal
             "CompatibilityReport", // the code in brackets
             "OperatorNotice"); // the kind of a SinkNotice, which has no code
 

@@ -1,6 +1,7 @@
 package dev.gyre.net;
 
 import dev.gyre.core.Storage;
+import dev.gyre.core.config.CommandLine;
 import dev.gyre.core.config.Configuration;
 import dev.gyre.core.config.Help;
 import dev.gyre.core.config.Setting;

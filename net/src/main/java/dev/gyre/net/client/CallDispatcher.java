@@ -7,6 +7,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.loop.LeaderHint;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetClientOptions;
 import dev.gyre.net.channel.HostResolver;
@@ -62,8 +63,6 @@ public final class CallDispatcher<M> implements AutoCloseable {
     private static final long SHUTDOWN_SECONDS = 1;
     private static final String CLOSED = "this client is closed";
 
-    /** The refusal of a node that knows the leader. Released nodes send this text, so it is part of the protocol. */
-    private static final Pattern LEADER_HINT = Pattern.compile("(\\S+) leads\\b.*", Pattern.DOTALL);
 
     private final PayloadTypes<M> types;
     private final Duration attemptTimeout;
@@ -361,13 +360,13 @@ public final class CallDispatcher<M> implements AutoCloseable {
             if (!call.ended(attempt)) {
                 return;
             }
-            var leader = LEADER_HINT.matcher(reason.text());
-            if (!leader.matches()) {
+            var leader = LeaderHint.leaderIn(reason.text());
+            if (leader.isEmpty()) {
                 router.leave(attempt.connection());
                 sendAfterPause(call);
                 return;
             }
-            router.redirect(attempt.connection(), leader.group(1));
+            router.redirect(attempt.connection(), leader.get());
             if (call.mayRedirectImmediately()) {
                 send(call);
             } else {

@@ -5,6 +5,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.loop.LeaderHint;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.core.Membership;
@@ -97,7 +98,7 @@ final class LeaderRequests {
     }
 
     private static RpcError askThere(String leader) {
-        return new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.NOT_LEADER.problem(leader + " leads: ask there"));
+        return new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.NOT_LEADER.problem(LeaderHint.of(leader) + ": ask there"));
     }
 
     /** Answers the forwarded requests that a committed change has fulfilled. */

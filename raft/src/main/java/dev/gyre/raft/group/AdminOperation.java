@@ -5,6 +5,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.loop.LeaderHint;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Answer;
 import java.util.Optional;
@@ -33,7 +34,7 @@ final class AdminOperation<T> {
             case Answer.NotLeader(var leader) ->
                 refused(
                         ErrorCode.TEMPORARILY_UNAVAILABLE,
-                        leader.map(name -> RaftProblem.NOT_LEADER.problem(name + " leads: ask there")).orElse(RaftProblem.NO_LEADER.problem("no leader is known")));
+                        leader.map(name -> RaftProblem.NOT_LEADER.problem(LeaderHint.of(name) + ": ask there")).orElse(RaftProblem.NO_LEADER.problem("no leader is known")));
             case Answer.Overloaded(var reason) -> refused(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_CHANGE_IN_PROGRESS.problem(reason));
             case Answer.Refused(var reason) -> refused(ErrorCode.PRECONDITION_FAILED, RaftProblem.GROUP_CHANGE_INVALID.problem(reason));
             case Answer.Accepted accepted ->

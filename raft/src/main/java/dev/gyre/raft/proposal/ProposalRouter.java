@@ -6,6 +6,7 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.ProblemCode;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.loop.LeaderHint;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftProblem;
@@ -260,7 +261,7 @@ public final class ProposalRouter<E> {
             queue = new ArrayDeque<>();
             append(flushed, append);
         } else if (!options.proposals().isForwarded()) {
-            failQueued(leadership.leader().map(leader -> RaftProblem.NOT_LEADER.problem(leader + " leads")).orElse(RaftProblem.NO_LEADER.problem("no leader is known")));
+            failQueued(leadership.leader().map(leader -> RaftProblem.NOT_LEADER.problem(LeaderHint.of(leader))).orElse(RaftProblem.NO_LEADER.problem("no leader is known")));
         } else if (leadership.leader().isPresent()) {
             forward(leadership.leader().get(), leadership.term());
         }

@@ -7,6 +7,7 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Timer;
+import dev.gyre.core.loop.LeaderHint;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftProblem;
@@ -239,7 +240,7 @@ final class Leadership {
     /** Passes a request to another member that leads. */
     Promise<Wire> forward(Wire.Request request, boolean mayForward) {
         if (leaderId.isEmpty() || !mayForward) {
-            return Promises.unavailable(leaderId.map(id -> RaftProblem.NOT_LEADER.problem(id + " leads")).orElseGet(this::whyNotServing));
+            return Promises.unavailable(leaderId.map(id -> RaftProblem.NOT_LEADER.problem(LeaderHint.of(id))).orElseGet(this::whyNotServing));
         }
         var target = leaderId.get();
         var reply = new Promise<Wire>();

@@ -1,24 +1,23 @@
-package dev.gyre.net;
+package dev.gyre.core.config;
 
-import dev.gyre.core.config.Configuration;
 import java.util.AbstractList;
 import java.util.List;
 
 /**
- * The unmodifiable arguments of settings that come {@linkplain NetSettings#fromCommandLine from a command line}. They carry
- * the rest of the configuration to the start of the node, because {@link NetSettings} cannot gain a component.
+ * The unmodifiable arguments of settings that come from {@code NetSettings.fromCommandLine}. They carry
+ * the rest of the configuration to the start of the node, because that record cannot gain a component.
  */
-final class CommandLine extends AbstractList<String> {
+public final class CommandLine extends AbstractList<String> {
     private final Configuration configuration;
     private final List<String> words;
 
-    CommandLine(Configuration configuration) {
+    public CommandLine(Configuration configuration) {
         this.configuration = configuration;
         this.words = configuration.serviceArguments();
     }
 
     /** Returns the configuration of a node that an application starts with these arguments. */
-    static Configuration configuration(List<String> arguments) {
+    public static Configuration configuration(List<String> arguments) {
         return arguments instanceof CommandLine line
                 ? line.configuration
                 : Configuration.of(Configuration.Kind.EMBEDDED, arguments);
