@@ -143,7 +143,8 @@ public final class Csv<T> implements FileFormat<T>, OutputFormat<T> {
     /**
      * Returns a format in which a quotation mark is an ordinary character, as in most files of tab-separated values. Every line
      * is a row. A value that contains the delimiter or a line break then cannot be written, and fails with an
-     * {@link IllegalArgumentException}.
+     * {@link IllegalArgumentException}. A record whose cells are all blank is written as an empty row, which is skipped
+     * when it is read.
      *
      * @since 0.3.0
      */

@@ -132,4 +132,13 @@ final class CsvDialect {
         }
         return cells;
     }
+
+    static boolean areBlank(List<String> cells) {
+        for (var cell : cells) {
+            if (!cell.isBlank()) {
+                return false;
+            }
+        }
+        return true;
+    }
 }

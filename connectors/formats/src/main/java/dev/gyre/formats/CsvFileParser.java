@@ -135,7 +135,10 @@ final class CsvFileParser<T> implements FileFormat.Parser<T> {
                 throw new MalformedRecordException("text follows a closing quote; within quotes, write a quote twice");
             }
             var cells = dialect.split(text.content());
-            if (isEmpty(cells) || (options.hasHeader && isHeaderAgain(rows, cells, text))) {
+            boolean isSkipped = CsvDialect.areBlank(cells)
+                    ? !isBlankRecord(rows, cells, text.content())
+                    : options.hasHeader && isHeaderAgain(rows, cells, text);
+            if (isSkipped) {
                 return;
             }
             record = rows.bind(cells);
@@ -146,13 +149,13 @@ final class CsvFileParser<T> implements FileFormat.Parser<T> {
         out.emit(record);
     }
 
-    private static boolean isEmpty(List<String> cells) {
-        for (var cell : cells) {
-            if (!cell.isBlank()) {
-                return false;
-            }
-        }
-        return true;
+    /**
+     * Returns whether a row of blank cells is a record, and not a spacer. Quotes show that, except in a row of several
+     * empty cells from a program that quotes everything.
+     */
+    private boolean isBlankRecord(RowBinder<T> rows, List<String> cells, String row) {
+        long quotedCells = row.chars().filter(c -> c == '"').count() / 2;
+        return (quotedCells == 1 || (quotedCells > 1 && !cells.stream().allMatch(String::isEmpty))) && rows.isRecord(cells);
     }
 
     /**

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.dataformat.csv.CsvSchema;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -85,9 +86,10 @@ final class CsvRowPrinter<T> {
         try (var generator = FACTORY.createGenerator(row)) {
             generator.setSchema(schema);
             generator.writeStartArray();
-            for (var cell : cells) {
-                generator.configure(CsvGenerator.Feature.ALWAYS_QUOTE_STRINGS, needsQuotes(cell));
-                generator.writeString(cell);
+            boolean isBlank = CsvDialect.areBlank(Arrays.asList(cells)); // without a quote, a reader would skip the row
+            for (int i = 0; i < cells.length; i++) {
+                generator.configure(CsvGenerator.Feature.ALWAYS_QUOTE_STRINGS, needsQuotes(cells[i]) || (isBlank && i == 0));
+                generator.writeString(cells[i]);
             }
             generator.writeEndArray();
         } catch (IOException e) {

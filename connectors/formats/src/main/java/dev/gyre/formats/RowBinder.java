@@ -120,7 +120,7 @@ final class RowBinder<T> {
         return isMoved && (2 * cells.stream().filter(headings::contains).count() > cells.size() || !isRecord(cells));
     }
 
-    private boolean isRecord(List<String> cells) {
+    boolean isRecord(List<String> cells) {
         try {
             bind(cells);
             return true;

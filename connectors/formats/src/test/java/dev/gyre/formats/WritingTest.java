@@ -134,4 +134,30 @@ class WritingTest {
             assertThat(csv.line(entry)).doesNotContain("'");
         }
     }
+
+    record Note(String text, Optional<String> more) {}
+
+    record Single(Optional<Integer> number) {}
+
+    @Test
+    void recordsWithOnlyBlankCellsAreReadBack() {
+        var notes = Stream.of("", " ", "\u2003")
+                .flatMap(text -> Stream.of(new Note(text, Optional.empty()), new Note(text, Optional.of(" "))))
+                .toList();
+        write(FileSink.of(folder, Csv.of(Note.class)), notes);
+        assertThat(read(Csv.of(Note.class))).isEqualTo(notes);
+    }
+
+    @Test
+    void missingValueOfTheOnlyColumnIsReadBack() {
+        var singles = List.of(new Single(Optional.empty()), new Single(Optional.of(1)));
+        write(FileSink.of(folder, Csv.of(Single.class)), singles);
+        assertThat(read(Csv.of(Single.class))).isEqualTo(singles);
+    }
+
+    @Test
+    void blankRowsOfOtherProgramsAreNeitherRecordsNorRejected() throws IOException {
+        assertThat(Reading.of(folder, Csv.of(Note.class), "text,more\n\n,\n\"\",\"\"\n\"\"\n\"\",\n"))
+                .isEqualTo(new Reading<>(List.of(new Note("", Optional.empty())), List.of()));
+    }
 }
