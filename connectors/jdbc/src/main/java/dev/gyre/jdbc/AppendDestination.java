@@ -1,5 +1,6 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.writeahead.Destination;
 import dev.gyre.stream.writeahead.RefusalException;
@@ -38,11 +39,16 @@ final class AppendDestination implements Destination<Row> {
     private final RowLayout layout;
     private final ConnectionThread connectionThread;
     private final String writer = UUID.randomUUID().toString();
+    /** Whether the writer resumes from a snapshot with output. One that does not may inherit batches in a rescale. */
+    private final boolean startsWithBatches;
+
+    private volatile boolean lackedCommitTable;
 
     /** The result of a transaction. A refusal is not thrown, because that would end the {@link ConnectionThread}. */
     private record Result(boolean hadMark, Optional<RefusalException> refusal) {}
 
-    AppendDestination(String sink, DataSource database, TableOutput output) {
+    AppendDestination(String sink, DataSource database, TableOutput output, boolean startsWithBatches) {
+        this.startsWithBatches = startsWithBatches;
         this.sink = sink;
         this.output = output;
         this.layout = output.layout();
@@ -67,7 +73,7 @@ final class AppendDestination implements Destination<Row> {
     public void open() {
         call(connection -> {
             output.open(connection);
-            CommitTable.beside(layout.table()).require(connection);
+            lackedCommitTable |= !CommitTable.beside(layout.table()).require(connection);
             RowWriter.requireTransactions(connection, layout.table());
             return layout;
         });
@@ -140,7 +146,23 @@ final class AppendDestination implements Destination<Row> {
                     batch.records(),
                     layout.columns());
         }
-        return mark(batch);
+        long mark = mark(batch);
+        if (mark == 0 && isFromOtherDatabase(batch)) {
+            var problem = OperatorProblem.COMMIT_MARKS_MISSING.problem("has " + batch.records() + " rows for "
+                    + batch.target() + " in its snapshot, but this database lacks the job's marks in gyre_commits. If the"
+                    + " table was copied from another database, check it for duplicates of these rows");
+            log.warn("\"{}\" {}", sink, problem);
+        }
+        return mark;
+    }
+
+    /**
+     * Returns whether a batch without a mark cannot just be the unwritten first one of its writer. That writer had the
+     * table of marks before it accepted a row. Batches without a layout are not numbered consecutively.
+     */
+    private boolean isFromOtherDatabase(StoredBatch batch) {
+        return (batch.number() > 1 && !batch.layout().isEmpty())
+                || (lackedCommitTable && startsWithBatches && batch.target().equals(target()));
     }
 
     @Override

@@ -18,18 +18,20 @@ record AuxiliaryTable(TableName name, String purpose, String columns, String pri
     /**
      * Creates the table if it does not exist, and checks that it can be used. Ends the current transaction.
      *
+     * @return whether the table was there already
      * @throws PermanentFailure if it cannot be used; the message contains all statements to run
      */
-    void require(Connection connection) throws SQLException {
-        create(connection);
+    boolean require(Connection connection) throws SQLException {
+        boolean existed = attempt(connection, probes).isEmpty();
+        if (!existed) {
+            create(connection);
+        }
         RowWriter.requireTransactions(connection, name);
         connection.commit();
+        return existed;
     }
 
     private void create(Connection connection) throws SQLException {
-        if (attempt(connection, probes).isEmpty()) {
-            return;
-        }
         var create = "CREATE TABLE " + name.quoted(connection) + " " + columns;
         var notCreated = attempt(connection, List.of(create));
         var unusable = attempt(connection, probes); // another worker may have created it

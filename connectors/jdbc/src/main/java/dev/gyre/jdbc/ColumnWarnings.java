@@ -17,7 +17,7 @@ final class ColumnWarnings {
     /** A difference between clocks that is too common for a warning. */
     private static final Duration USUAL_SKEW = Duration.ofMinutes(1);
 
-    private static final String START_AGAIN = "rename the source, drop its state, and choose a start with startingAt";
+    static final String START_AGAIN = "rename the source, drop its state, and choose a start with startingAt";
 
     private final ScanSettings<?> scan;
     private OptionalLong lastTableId;

@@ -28,11 +28,18 @@ final class ColumnWatch {
     /** The interval at which open transactions are checked while rows wait for them. */
     private static final Duration WRITERS_POLL = Duration.ofMillis(100);
 
+    /** The least time between two checks of the column's sequence, which rarely changes. */
+    private static final Duration SEQUENCE_POLL = Duration.ofSeconds(1);
+
     private final ScanSettings<?> scan;
     private final Horizon horizon;
     private final ColumnWarnings warnings;
     private final OpenWriters writers = new OpenWriters();
     private final long intervalNanos;
+    private final RepeatedHour repeatedHour;
+    private boolean checksSequence;
+    private long sequenceDueNanos = System.nanoTime();
+    private Optional<Problem> sequenceWarning = Optional.empty();
     private Optional<Unit> unit;
     private boolean awaitsWriters;
     private long sampledNanos;
@@ -52,6 +59,7 @@ final class ColumnWatch {
         this.warnings = new ColumnWarnings(scan, opened.tableId());
         this.horizon = new Horizon(scan.lag.toNanos());
         this.intervalNanos = Math.max(scan.following.orElse(scan.lag).toNanos(), scan.lag.toNanos() / SAMPLES_PER_LAG);
+        this.repeatedHour = new RepeatedHour(intervalNanos);
     }
 
     /** Returns the last sample, on any thread. */
@@ -96,6 +104,7 @@ final class ColumnWatch {
         var column = OrderColumn.describe(connection, scan.relation, scan.column);
         if (last.isEmpty()) {
             awaitsWriters = scan.lag.isPositive() && OpenWriters.areVisibleIn(connection);
+            checksSequence = SequenceCache.isVisibleIn(connection);
             // A following source may still get such rows, when they are given a value.
             if (scan.following.isEmpty() && hasNulls(connection)) {
                 warnings.noteNulls();
@@ -127,8 +136,21 @@ final class ColumnWatch {
         var greatest = holdsBack && maximum.orElse(plausible) > plausible
                 ? column.greatest(connection, column.between(Long.MIN_VALUE, plausible))
                 : maximum;
-        return new Sample(
-                Optional.of(column), tableId, greatest, warnings.after(column, tableId, maximum, greatest, reached));
+        var found = new ArrayList<>(warnings.after(column, tableId, maximum, greatest, reached));
+        if (column.type() == ColumnType.NUMBER && checksSequence && tableId.isPresent()) {
+            checkSequence(connection, tableId.getAsLong(), column).ifPresent(found::add);
+        } else if (column.type() == ColumnType.LOCAL_TIME && !reached.equals(scan.start) && reached.through().isPresent()) {
+            repeatedHour.check(connection, column, reached.through().getAsLong(), System.nanoTime()).ifPresent(found::add);
+        }
+        return new Sample(Optional.of(column), tableId, greatest, List.copyOf(found));
+    }
+
+    private Optional<Problem> checkSequence(Connection connection, long tableId, OrderColumn column) throws SQLException {
+        if (System.nanoTime() - sequenceDueNanos >= 0) {
+            sequenceWarning = SequenceCache.check(connection, tableId, column);
+            sequenceDueNanos = System.nanoTime() + SEQUENCE_POLL.toNanos();
+        }
+        return sequenceWarning;
     }
 
     private boolean hasNulls(Connection connection) throws SQLException {

@@ -21,10 +21,10 @@ record CommitTable(TableName name) {
     }
 
     /** Creates the table if it does not exist, as {@link AuxiliaryTable#require} does. */
-    void require(Connection connection) throws SQLException {
+    boolean require(Connection connection) throws SQLException {
         var table = name.quoted(connection);
         var columns = "writer, snapshot, committed_at";
-        new AuxiliaryTable(
+        return new AuxiliaryTable(
                         name,
                         "exactly-once appends",
                         "(writer VARCHAR(36) NOT NULL PRIMARY KEY, snapshot BIGINT NOT NULL, committed_at TIMESTAMP)",

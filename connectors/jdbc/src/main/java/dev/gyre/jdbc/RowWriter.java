@@ -64,6 +64,17 @@ final class RowWriter {
         }
     }
 
+    /** Returns whether a session of MySQL truncates or replaces the values that a strict one refuses. */
+    static boolean altersInvalidValues(Connection connection) throws SQLException {
+        if (Dialect.of(connection) != Dialect.MYSQL) {
+            return false;
+        }
+        try (var statement = connection.createStatement();
+                var mode = statement.executeQuery("SELECT @@SESSION.sql_mode")) {
+            return mode.next() && !mode.getString(1).contains("STRICT_");
+        }
+    }
+
     /** Makes PostgreSQL write the current transaction to disk before it confirms it, even if it is set not to. */
     static void requireDurableCommit(Connection connection) throws SQLException {
         if (Dialect.of(connection) == Dialect.POSTGRESQL) {

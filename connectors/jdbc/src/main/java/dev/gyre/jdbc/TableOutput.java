@@ -1,17 +1,55 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.writeahead.RefusalException;
 import dev.gyre.stream.writeahead.RefusedRecord;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The table of a sink together with its table of dead letters, as both appends and upserts write them. */
-record TableOutput(RowLayout layout, Optional<DeadLetterTable> deadLetters) {
+final class TableOutput {
+    private static final Logger log = LoggerFactory.getLogger(TableOutput.class);
+
+    private final RowLayout layout;
+    private final Optional<DeadLetterTable> deadLetters;
+    private volatile Optional<Problem> finding = Optional.empty();
+
+    TableOutput(RowLayout layout, Optional<DeadLetterTable> deadLetters) {
+        this.layout = layout;
+        this.deadLetters = deadLetters;
+    }
+
+    RowLayout layout() {
+        return layout;
+    }
+
+    /** Returns what was wrong with the session of the last transaction, on any thread. */
+    Optional<Problem> finding() {
+        return finding;
+    }
+
+    /** Updates the finding. A new one is also logged, because in the status a notice of refused rows takes its place. */
+    private void checkSession(Connection connection) throws SQLException {
+        if (!RowWriter.altersInvalidValues(connection)) {
+            finding = Optional.empty();
+        } else if (finding.isEmpty()) {
+            var problem = OperatorProblem.SQL_MODE_NOT_STRICT.problem("writes to " + layout.table()
+                    + " without a strict sql_mode, so the server alters invalid values instead of refusing them. Add"
+                    + " STRICT_ALL_TABLES to the sql_mode of its connections");
+            log.warn("a sink {}", problem);
+            finding = Optional.of(problem);
+        }
+    }
+
     /** Checks that rows can be written, and creates the table of dead letters if necessary. */
     void open(Connection connection) throws SQLException {
         RowWriter.check(connection, layout);
+        checkSession(connection);
         connection.commit();
         if (deadLetters.isPresent()) {
             deadLetters.get().require(connection);
@@ -30,6 +68,7 @@ record TableOutput(RowLayout layout, Optional<DeadLetterTable> deadLetters) {
             Connection connection, List<Row> rows, List<RefusedRecord<Row>> refused, boolean areInherited)
             throws SQLException {
         RowWriter.requireDurableCommit(connection);
+        checkSession(connection);
         if (deadLetters.isPresent()) {
             deadLetters.get().insert(connection, refused);
         }

@@ -166,7 +166,7 @@ final class UpsertWriter<T> implements Sink.Writer<T> {
 
     @Override
     public Optional<SinkFinding> statusFinding() {
-        return refusals.finding();
+        return refusals.finding().or(() -> output.finding().map(problem -> new SinkFinding(0, problem)));
     }
 
     @Override

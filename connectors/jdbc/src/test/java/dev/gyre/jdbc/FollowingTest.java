@@ -25,6 +25,8 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a source that follows a table of PostgreSQL while the table changes. */
 @Timeout(60)
@@ -90,6 +92,50 @@ class FollowingTest {
             late.commit();
             partition.pollUntilCount(2);
             assertThat(partition.values).containsExactly(1L, 2L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"DEFAULT nextval('t_id_seq')", "GENERATED ALWAYS AS IDENTITY"})
+    void sequenceIsReportedWhileItCachesValues(String generation) throws SQLException {
+        if (generation.startsWith("DEFAULT")) {
+            tables.run("CREATE SEQUENCE t_id_seq");
+        }
+        tables.run(
+                "CREATE TABLE t (id bigint " + generation + ", n bigserial)",
+                "ALTER SEQUENCE t_id_seq CACHE 10",
+                "ALTER SEQUENCE t_n_seq CACHE 10");
+        try (var partition = new OpenPartition<>(source("id"));
+                var early = tables.database().getConnection();
+                var statement = early.createStatement()) {
+            statement.execute("INSERT INTO t (n) VALUES (1)");
+            tables.run("INSERT INTO t (n) VALUES (2)");
+            partition.pollUntilCount(2);
+            statement.execute("INSERT INTO t (n) VALUES (3)");
+            tables.run("INSERT INTO t (n) VALUES (4)");
+            partition.pollUntilCount(3);
+            assertThat(partition.values).containsExactly(1L, 2L, 4L);
+            assertThat(partition.reader.partitionFindings())
+                    .anyMatch(found -> found.is(OperatorProblem.SEQUENCE_CACHED) && found.text().contains("t_id_seq"));
+
+            tables.run("ALTER SEQUENCE t_id_seq CACHE 1");
+            partition.pollUntil(() -> partition.reader.partitionFindings().isEmpty());
+            statement.execute("INSERT INTO t (n) VALUES (5)");
+            partition.pollUntilCount(4);
+        }
+    }
+
+    @Test
+    void rowsOfARepeatedHourAreReported() throws SQLException {
+        tables.run("CREATE TABLE t (at timestamp, n int)", "INSERT INTO t VALUES ('2020-10-25 02:59:59.5', 1)");
+        try (var partition = new OpenPartition<>(source("at").following(Duration.ofMillis(1)))) {
+            partition.pollUntilCount(1);
+            partition.pollUntil(() -> {
+                tables.runUnchecked("INSERT INTO t VALUES ('2020-10-25 02:00:01', 2)");
+                return partition.reader.partitionFindings().stream()
+                        .anyMatch(found -> found.is(OperatorProblem.LOCAL_TIME_REPEATED));
+            });
+            assertThat(partition.values).containsExactly(1L);
         }
     }
 

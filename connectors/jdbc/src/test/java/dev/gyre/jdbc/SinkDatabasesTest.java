@@ -3,6 +3,9 @@ package dev.gyre.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.zaxxer.hikari.HikariDataSource;
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.testing.SinkKit;
@@ -139,6 +142,35 @@ class SinkDatabasesTest {
                 .endsWith(":05.123456");
         assertThat(tables.rows("SELECT reason FROM refused"))
                 .containsExactly("the database cannot store the number NaN");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = false)
+    void sessionIsReportedWhileItAltersInvalidValues(boolean appends) throws SQLException {
+        var tables = Database.MARIADB.fresh();
+        tables.run("CREATE TABLE t (code VARCHAR(3) PRIMARY KEY)");
+        try (var pool = new HikariDataSource()) {
+            pool.setDataSource(tables.database());
+            pool.setMaximumPoolSize(1);
+            var session = new Tables(tables.name(), pool);
+            session.run("SET sql_mode = ''");
+            var sink = appends
+                    ? JdbcSink.<String>appends(pool, "t", "code", code -> code)
+                    : JdbcSink.<String>upserts(pool, "t", "code", code -> code);
+            try (var kit = SinkKit.of(sink)) {
+                kit.write("abcdef");
+                kit.snapshot();
+                kit.settle();
+                assertThat(tables.rows("SELECT code FROM t")).containsExactly("abc");
+                assertThat(kit.findings()).extracting(Problem::code).containsExactly(OperatorProblem.SQL_MODE_NOT_STRICT.id());
+
+                session.run("SET sql_mode = 'TRADITIONAL'");
+                kit.write("x");
+                kit.snapshot();
+                kit.settle();
+                assertThat(kit.findings()).isEmpty();
+            }
+        }
     }
 
     @Test

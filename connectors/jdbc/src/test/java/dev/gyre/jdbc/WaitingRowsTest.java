@@ -54,6 +54,31 @@ class WaitingRowsTest {
                 .column("origin", n -> "from " + n)
                 .statement("INSERT INTO trips (goal, origin, n) VALUES (?, ?, 7)"));
         assertThat(trips()).containsExactly("from 1 to 1 7");
+        assertThat(kit.findings()).isEmpty();
+    }
+
+    /** Returns a sink for another database, which has a copy of the table but no marks. */
+    private JdbcSink<Integer> moved() throws SQLException {
+        tables = Tables.fresh();
+        tables.run("CREATE TABLE trips AS SELECT 'from 1' AS origin, 'to 1' AS goal, NULL::int AS n");
+        return from("trips");
+    }
+
+    @Test
+    void firstRowsAreRepeatedInAnotherDatabase() throws SQLException {
+        kit.tell();
+        kit.restart(moved());
+        assertThat(trips()).containsExactly("from 1 to 1 null", "from 1 to 1 null");
+    }
+
+    @Test
+    void laterRowsAreRefusedInAnotherDatabase() throws SQLException {
+        kit.tell();
+        kit.write(2);
+        kit.snapshot();
+        var moved = moved();
+        assertThatThrownBy(() -> kit.restart(moved)).isInstanceOf(PermanentFailure.class);
+        assertThat(trips()).containsExactly("from 1 to 1 null");
     }
 
     @Test

@@ -136,5 +136,19 @@ public enum OperatorProblem implements ProblemCode {
     /** Stored state is discarded, as the program asks. */
     STATE_DROPPED,
     /** The prepared output of a removed sink is lost, unless the old job has committed it. */
-    PREPARED_OUTPUT_DROPPED
+    PREPARED_OUTPUT_DROPPED,
+    /** The sequence of an incrementing column caches values, so rows may arrive below the source's position. */
+    SEQUENCE_CACHED,
+    /** A table received rows with local times that the source had passed, as when daylight saving time ends. */
+    LOCAL_TIME_REPEATED,
+    /** A sink's session of MariaDB or MySQL alters invalid values instead of refusing them. */
+    SQL_MODE_NOT_STRICT,
+    /** A sink wrote the rows of its snapshot to a database that lacks its earlier marks, and may have repeated them. */
+    COMMIT_MARKS_MISSING,
+    /** A job on Flink has a transactional sink, but takes no checkpoint at its end. */
+    NO_FINAL_CHECKPOINT,
+    /** A full sink waits for a checkpoint, but Flink takes no more because a task has finished. */
+    CHECKPOINTS_ENDED,
+    /** Flink restarted a subtask that had committed its output without a checkpoint. */
+    RESTART_REPEATS_OUTPUT
 }
