@@ -2,6 +2,7 @@ package dev.gyre.flink;
 
 import dev.gyre.core.Problem;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
@@ -49,6 +50,12 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     /** The interval at which connectors are asked for their lag and their warnings. */
     private static final long MONITOR_MILLIS = 1_000;
 
+    /** How many checks in a row must find a source stuck. The news that a sink has room again takes a moment to reach it. */
+    private static final int STUCK_CHECKS = 3;
+
+    private static final String ENABLE_LAST_CHECKPOINT =
+            "enable checkpointing, with " + CheckpointingOptions.ENABLE_CHECKPOINTS_AFTER_TASKS_FINISH.key() + " set to true";
+
     private final JobStage jobStage;
     private final Job job;
     private final Plan.StagePlan plan;
@@ -64,6 +71,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
 
     private final GlobalAggregateManager jobManager;
     private final FullSinks fullSinks;
+    private final FinishedSubtasks finishedSubtasks;
     private final WarningLog warnings;
     private final TreeMap<Integer, OutputTag<StageMessage>> outputs = new TreeMap<>();
     private @Nullable S stage;
@@ -71,6 +79,13 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     private @Nullable SignatureState signatures;
     private @Nullable SavepointFlag savepointFlag;
     private long latestCheckpoint;
+    /** Whether the latest checkpoint may still complete. */
+    private boolean isCheckpointPending;
+
+    private int stuckChecks;
+    /** A sink that has held output for a checkpoint, if the job takes no final one. */
+    private Optional<String> exposedSink = Optional.empty();
+
     private long written;
     private boolean isFlushDue;
     private boolean isFinished;
@@ -100,6 +115,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
                 job.name(),
                 "subtask " + task.getTaskInfo().getIndexOfThisSubtask() + " of stage " + stage.index(),
                 Thread::startVirtualThread);
+        finishedSubtasks = new FinishedSubtasks(jobManager, stage.uid() + "/" + task.getTaskInfo().getIndexOfThisSubtask());
         warnings = new WarningLog(job.name());
         stage.edges().forEach(edge -> outputs.put(edge.number(), stage.sideOutput(edge.number())));
     }
@@ -146,6 +162,9 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         var workers =
                 IntStream.range(0, task.getNumberOfParallelSubtasks()).boxed().toList();
         latestCheckpoint = context.getRestoredCheckpointId().orElse(0);
+        if (!hasLastCheckpoint) {
+            run(this::refuseRepetition);
+        }
         int attempt = awaitAllSubtasks("start");
         long generation = Generations.current(jobManager, context.getRestoredCheckpointId(), attempt);
         var manifest = new ManifestState(jobStage, context.getOperatorStateStore());
@@ -173,6 +192,31 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         });
     }
 
+    /** Fails the job if this subtask is restarted after {@link #finish} has committed its output. */
+    private void refuseRepetition() throws IOException {
+        if (!finishedSubtasks.tryStart()) {
+            throw refusal(OperatorProblem.RESTART_REPEATS_OUTPUT.problem(
+                    "cannot be restarted, because a sink of its stage has committed output that no checkpoint covers,"
+                            + " and would write it again. Remove the job's output before you run it again, and "
+                            + ENABLE_LAST_CHECKPOINT));
+        }
+    }
+
+    /** Fails the job if this stage's source waits for a checkpoint that Flink will never take. */
+    private void refuseEndlessPause() throws IOException {
+        boolean isPaused = !isFinished && (fullSinks.isAnyFull() || stage().sinkWith(PendingOutput.FULL).isPresent());
+        stuckChecks = isPaused && !isCheckpointPending && finishedSubtasks.isAnyFinished() ? stuckChecks + 1 : 0;
+        if (stuckChecks >= STUCK_CHECKS) {
+            throw refusal(OperatorProblem.CHECKPOINTS_ENDED.problem(
+                    "is paused until a checkpoint empties a full sink, but Flink takes no more because a task has"
+                            + " finished; " + ENABLE_LAST_CHECKPOINT));
+        }
+    }
+
+    private PermanentFailure refusal(Problem problem) {
+        return new PermanentFailure(jobStage.root().name(), problem.toString());
+    }
+
     /** Waits until all subtasks of this stage have taken {@code step}, and returns their common attempt number. */
     private int awaitAllSubtasks(String step) throws IOException, InterruptedException {
         var warning = "stage \"" + jobStage.root().name() + "\" waits for its other subtasks to " + step;
@@ -187,6 +231,9 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     public void open() throws Exception {
         super.open();
         every(MONITOR_MILLIS, this::monitor);
+        if (hasCheckpoints && !hasLastCheckpoint && jobStage.isSource()) {
+            every(MONITOR_MILLIS, this::refuseEndlessPause);
+        }
     }
 
     final SignatureState signatures() {
@@ -305,10 +352,14 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
         stage().sinkWith(PendingOutput.FULL)
                 .ifPresent(sink -> current.add("sink \"" + sink + "\" is full, and the job reads nothing until the next"
                         + " checkpoint: shorten the checkpoint interval, or enlarge the sink's buffer"));
-        if (!hasCheckpoints && !isFinished) {
-            stage().sinkWith(PendingOutput.SOME)
-                    .ifPresent(sink -> current.add(
-                            "sink \"" + sink + "\" holds its output until the job ends, as checkpointing is disabled"));
+        if (!hasLastCheckpoint) {
+            var reason = hasCheckpoints
+                    ? "once any task has finished, as Flink then takes no more checkpoints; " + ENABLE_LAST_CHECKPOINT
+                    : "as checkpointing is disabled";
+            exposedSink = exposedSink.or(() -> stage().sinkWith(PendingOutput.SOME));
+            exposedSink.ifPresent(sink -> current.add(OperatorProblem.NO_FINAL_CHECKPOINT
+                    .problem("sink \"" + sink + "\" holds its output until the job ends, " + reason)
+                    .toString()));
         }
         warnings.update(current, System.nanoTime());
     }
@@ -340,6 +391,7 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     public void snapshotState(StateSnapshotContext context) throws Exception {
         super.snapshotState(context);
         latestCheckpoint = context.getCheckpointId();
+        isCheckpointPending = true;
         var entries = new ArrayList<byte[]>();
         run(() -> {
             awaitCommitted();
@@ -353,12 +405,19 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     @Override
     public void notifyCheckpointComplete(long checkpoint) throws Exception {
         super.notifyCheckpointComplete(checkpoint);
+        isCheckpointPending &= checkpoint < latestCheckpoint;
         run(() -> {
             stage().committed(checkpoint);
             if (isFinished || isStopping) {
                 awaitCommitted(); // the task ends after this call
             }
         });
+    }
+
+    @Override
+    public void notifyCheckpointAborted(long checkpoint) throws Exception {
+        super.notifyCheckpointAborted(checkpoint);
+        isCheckpointPending &= checkpoint != latestCheckpoint;
     }
 
     /** Flushes at the end of the input. If no final checkpoint will follow, also commits the sinks' output. */
@@ -370,9 +429,11 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
             countWritten();
             monitor();
             if (!hasLastCheckpoint) {
+                boolean hasOutput = stage().sinkWith(PendingOutput.SOME).isPresent();
                 stage().prepare(latestCheckpoint + 1);
                 stage().committed(latestCheckpoint + 1);
                 awaitCommitted();
+                finishedSubtasks.finish(hasOutput);
             }
         });
         super.finish();

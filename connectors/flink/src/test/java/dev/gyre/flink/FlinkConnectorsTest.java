@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.formats.JsonLines;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Polled;
@@ -14,6 +15,7 @@ import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.io.TextFiles;
 import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
@@ -27,6 +29,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.flink.api.common.JobID;
+import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.PipelineOptions;
 import org.apache.flink.core.execution.SavepointFormatType;
@@ -371,6 +374,68 @@ class FlinkConnectorsTest {
         flink.checkpoint(job);
 
         awaitEvents("chained is full again", "keyed is full again");
+    }
+
+    private static StreamExecutionEnvironment withoutFinalCheckpoint() {
+        var environment = FlinkCluster.environment(1);
+        environment.configure(new Configuration().set(CheckpointingOptions.ENABLE_CHECKPOINTS_AFTER_TASKS_FINISH, false));
+        return environment;
+    }
+
+    @Test
+    void fullSinkFailsTheJobOnceAFinishedTaskHasEndedTheCheckpoints() throws Exception {
+        Gate.of("ending").openTo(0);
+        var job = start(
+                withoutFinalCheckpoint(),
+                () -> flood("keyed", true),
+                () -> Job.named("ending", flow -> flow.source("few", new GatedSource<>("ending", "few", 1, n -> n)).discard()));
+        awaitEvents("keyed is paused");
+        flink.checkpoint(job);
+        awaitEvents("keyed is full again");
+
+        Gate.of("ending").openTo(100);
+
+        assertThatThrownBy(() -> flink.awaitEnd(job)).hasStackTraceContaining(OperatorProblem.CHECKPOINTS_ENDED.id());
+    }
+
+    /** A writer that notes its commits, or if it is not the first, fails once after the first has been closed. */
+    private record Committing(boolean isFirst) implements Sink.Writer<Long> {
+        @Override
+        public void write(Long value, long time) {}
+
+        @Override
+        public PendingOutput pendingOutput() {
+            return PendingOutput.SOME;
+        }
+
+        @Override
+        public void committed(long snapshot) {
+            if (isFirst) {
+                EVENTS.add("commit");
+            } else if (!EVENTS.contains("failure")) {
+                awaitEvents("close");
+                EVENTS.add("failure");
+                throw new IllegalStateException("the destination is down");
+            }
+        }
+
+        @Override
+        public void close() {
+            EVENTS.add("close");
+        }
+    }
+
+    @Test
+    void subtaskThatHasCommittedWithoutACheckpointIsNotRunAgain() throws Exception {
+        var job = start(withoutCheckpoints(), () -> Job.named("twice", flow -> {
+            var numbers = flow.source("numbers", Sources.range(0, 3));
+            numbers.sink("first", context -> new Committing(true));
+            numbers.keyBy("all", number -> "all").values().sink("second", context -> new Committing(false));
+        }));
+        FlinkCluster.until(() -> flink.cluster().getJobStatus(job).join().isGloballyTerminalState());
+
+        assertThat(EVENTS).containsOnlyOnce("commit", "failure");
+        assertThatThrownBy(() -> flink.awaitEnd(job)).hasStackTraceContaining(OperatorProblem.RESTART_REPEATS_OUTPUT.id());
     }
 
     /** A writer that always has some output for the next checkpoint. */
