@@ -53,7 +53,8 @@ final class Requests implements AutoCloseable {
         if (isUnsupported(outcome) || hasFailedWith(ErrorCode.PERMISSION_DENIED, outcome)) {
             var status = status();
             return new GroupRequest.ReportOk(
-                    status, status.problems().stream().map(Problem::unclassified).toList());
+                    status,
+                    status.problems().stream().map(Problem::unclassified).toList());
         }
         return (GroupRequest.ReportOk) withoutEffect(outcome::orThrow);
     }

@@ -89,10 +89,12 @@ final class StatusReport {
             var one = all.addObject().put("address", answer.address());
             answer.ok()
                     .ifPresentOrElse(
-                            status -> one.setAll(records.toTree(status)), () -> one.put("error", answer.error().text()));
+                            status -> one.setAll(records.toTree(status)),
+                            () -> one.put("error", answer.error().text()));
             var findings = one.putArray("findings");
             answer.findings()
-                    .forEach(problem -> findings.addObject().put("code", problem.code()).put("text", problem.text()));
+                    .forEach(problem ->
+                            findings.addObject().put("code", problem.code()).put("text", problem.text()));
             answer.liveness().ifPresent(liveness -> one.setAll(maintenanceRecords.toTree(liveness)));
             one.remove("type");
         }

@@ -88,7 +88,9 @@ class JobUpgradeTest {
                         "n2",
                         "the new node reports why it gets no work",
                         status -> status.path("findings").findValuesAsText("code").stream()
-                                .anyMatch(List.of(JobProblem.JOB_LEADER_OUTDATED.id(), JobProblem.PROGRAM_DIFFERS.id())::contains));
+                                .anyMatch(
+                                        List.of(JobProblem.JOB_LEADER_OUTDATED.id(), JobProblem.PROGRAM_DIFFERS.id())
+                                                ::contains));
             }
 
             if (release.equals(Release.last())) {
@@ -146,7 +148,10 @@ class JobUpgradeTest {
         return cluster.monitor()
                 .until(
                         "n2 answers " + type,
-                        () -> cluster.call("n2", request("asked").set("request", request(type).put("id", "r" + ++attempts)))
+                        () -> cluster.call(
+                                        "n2",
+                                        request("asked")
+                                                .set("request", request(type).put("id", "r" + ++attempts)))
                                 .path("answer"),
                         answer -> List.of(answers).contains(answer.path("type").asText()));
     }

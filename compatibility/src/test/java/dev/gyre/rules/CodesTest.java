@@ -25,7 +25,8 @@ class CodesTest {
 
     @Test
     void manualGivesOneMeaningAndRemedyForEachCode() throws IOException {
-        var ids = ENUMS.stream().flatMap(CodesTest::codesOf).map(ProblemCode::id).toList();
+        var ids =
+                ENUMS.stream().flatMap(CodesTest::codesOf).map(ProblemCode::id).toList();
         var page = Files.readString(Checkout.root().resolve("docs/reference/codes.md"));
 
         // A job's log finds the code at the end of a refusal by this form.
@@ -37,7 +38,8 @@ class CodesTest {
     void everyCodeIsUsed() {
         var unused = ENUMS.stream()
                 .flatMap(type -> codesOf(type).map(code -> type.getField(code.name())))
-                .filter(field -> field.getAccessesToSelf().stream().allMatch(use -> use.getOriginOwner().equals(field.getOwner())));
+                .filter(field -> field.getAccessesToSelf().stream()
+                        .allMatch(use -> use.getOriginOwner().equals(field.getOwner())));
 
         assertThat(unused).isEmpty();
     }

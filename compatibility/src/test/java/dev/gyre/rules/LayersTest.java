@@ -247,7 +247,8 @@ class LayersTest {
                 .and()
                 .doNotHaveSimpleName("package-info")
                 .and()
-                // These read the package-private values of the settings classes, which would otherwise have to be public.
+                // These read the package-private values of the settings classes, which would otherwise have to be
+                // public.
                 .haveNameNotMatching(".*[.](SettingsParser|ClusterLaunch|JobOverrides)")
                 .should()
                 .bePublic()

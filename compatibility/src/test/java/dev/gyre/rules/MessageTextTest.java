@@ -51,7 +51,9 @@ class MessageTextTest {
                 .filteredOn(entry -> !ALLOWED.contains(entry.getKey()))
                 .as("decisions by the text of a message: use a code or an exception's type")
                 .isEmpty();
-        assertThat(matches.keySet()).as("the classes that still need their exemption").containsAll(ALLOWED);
+        assertThat(matches.keySet())
+                .as("the classes that still need their exemption")
+                .containsAll(ALLOWED);
     }
 
     @ParameterizedTest

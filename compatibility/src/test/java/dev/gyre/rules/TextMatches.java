@@ -43,7 +43,7 @@ final class TextMatches extends TreeScanner<@Nullable Void, @Nullable Void> {
     private static final Pattern PHRASE = Pattern.compile("\"[^\"]*[a-z]{2} [a-z]{2}[^\"]*\"");
 
     private final List<String> found = new ArrayList<>();
-    
+
     /** For each variable of the current method, the expression that its value comes from. */
     private final Map<String, ExpressionTree> origins = new HashMap<>();
 
@@ -59,7 +59,10 @@ final class TextMatches extends TreeScanner<@Nullable Void, @Nullable Void> {
             for (var unit : task.parse()) {
                 var matches = new TextMatches();
                 matches.scan(unit, null);
-                var name = Path.of(unit.getSourceFile().toUri()).getFileName().toString().replace(".java", "");
+                var name = Path.of(unit.getSourceFile().toUri())
+                        .getFileName()
+                        .toString()
+                        .replace(".java", "");
                 matches.found.forEach(match ->
                         byFile.computeIfAbsent(name, first -> new ArrayList<>()).add(match));
             }
@@ -103,11 +106,13 @@ final class TextMatches extends TreeScanner<@Nullable Void, @Nullable Void> {
 
     @Override
     public @Nullable Void visitMethodInvocation(MethodInvocationTree call, @Nullable Void unused) {
-        if (call.getMethodSelect() instanceof MemberSelectTree select && !call.getArguments().isEmpty()) {
+        if (call.getMethodSelect() instanceof MemberSelectTree select
+                && !call.getArguments().isEmpty()) {
             var receiver = select.getExpression();
             var argument = call.getArguments().getFirst();
             if (argument instanceof LambdaExpressionTree lambda) {
-                lambda.getParameters().forEach(each -> origins.put(each.getName().toString(), receiver));
+                lambda.getParameters()
+                        .forEach(each -> origins.put(each.getName().toString(), receiver));
             } else if (inspects(receiver, select.getIdentifier().toString(), argument)) {
                 found.add(call.toString());
             }
@@ -121,13 +126,12 @@ final class TextMatches extends TreeScanner<@Nullable Void, @Nullable Void> {
             case "equals", "equalsIgnoreCase" ->
                 (argument.getKind() == Tree.Kind.STRING_LITERAL && isMessage(receiver))
                         || (receiver.getKind() == Tree.Kind.STRING_LITERAL && isMessage(argument));
-            default ->
-                SEARCHES.contains(method)
-                        && (isMessage(receiver) || isPhrase(argument));
+            default -> SEARCHES.contains(method) && (isMessage(receiver) || isPhrase(argument));
         };
     }
 
     private static boolean isPhrase(ExpressionTree argument) {
-        return !(argument instanceof MethodInvocationTree) && PHRASE.matcher(argument.toString()).find();
+        return !(argument instanceof MethodInvocationTree)
+                && PHRASE.matcher(argument.toString()).find();
     }
 }

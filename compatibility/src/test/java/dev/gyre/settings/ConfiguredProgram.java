@@ -1,6 +1,5 @@
 package dev.gyre.settings;
 
-import dev.gyre.core.NodeContext;
 import dev.gyre.net.ClusterState;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetOptions;
@@ -53,7 +52,9 @@ final class ConfiguredProgram {
     private ConfiguredProgram() {}
 
     static Job job() {
-        return Job.named("numbers", flow -> flow.source("numbers", Sources.range(0, 10)).sink("none", Sinks.forEach(number -> {})));
+        return Job.named(
+                "numbers",
+                flow -> flow.source("numbers", Sources.range(0, 10)).sink("none", Sinks.forEach(number -> {})));
     }
 
     public static void main(String[] args) throws InterruptedException {
@@ -116,11 +117,16 @@ final class ConfiguredProgram {
                 .withDrainTimeout(Duration.ofSeconds(12))
                 .withFounders(List.of("n1", "n0"));
         switch (kind) {
-            case REPLICA -> Replica.start(net, options, ReplicaSpec.of(Counter.class, Counter::new).withQuota(5000));
-            case CLUSTER_JOB -> NetNode.start(net, options, Msg.class, node -> {
-                ClusterJob.embed(node, RaftGroups.embed(node), job(), settings);
-                return (event, network) -> {};
-            });
+            case REPLICA ->
+                Replica.start(
+                        net,
+                        options,
+                        ReplicaSpec.of(Counter.class, Counter::new).withQuota(5000));
+            case CLUSTER_JOB ->
+                NetNode.start(net, options, Msg.class, node -> {
+                    ClusterJob.embed(node, RaftGroups.embed(node), job(), settings);
+                    return (event, network) -> {};
+                });
             case LOCAL_JOB -> LocalJob.start(job(), settings.withDataDir(folder.resolve("data")), args);
             case RELEASED_CLUSTER_JOB -> throw new IllegalArgumentException("the released settings lack methods");
         }

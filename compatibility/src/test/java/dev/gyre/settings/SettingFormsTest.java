@@ -101,7 +101,8 @@ class SettingFormsTest {
                 .filter(setting -> switch (kind) {
                     case REPLICA -> !setting.isForJob();
                     case LOCAL_JOB -> setting.isForLocalJob();
-                    case CLUSTER_JOB, RELEASED_CLUSTER_JOB -> setting != Setting.STATE_QUOTA && setting.reader() != Setting.Reader.LOCAL_JOB;
+                    case CLUSTER_JOB, RELEASED_CLUSTER_JOB ->
+                        setting != Setting.STATE_QUOTA && setting.reader() != Setting.Reader.LOCAL_JOB;
                 })
                 .toList();
     }
@@ -132,13 +133,20 @@ class SettingFormsTest {
     private Map<Setting, Effective> start(Kind kind) throws Exception {
         Files.write(Path.of(value(Setting.CONFIG)), entries);
         variables.put(ConfiguredProgram.KIND, kind.name());
-        try (var process = ChildProcess.java(folder.resolve("log"), variables, ConfiguredProgram.class, flags.toArray(String[]::new))) {
-            process.await("the start", () -> process.log().lines().anyMatch(line -> line.matches("started|n0 listens at .*")));
+        try (var process = ChildProcess.java(
+                folder.resolve("log"), variables, ConfiguredProgram.class, flags.toArray(String[]::new))) {
+            process.await(
+                    "the start",
+                    () -> process.log().lines().anyMatch(line -> line.matches("started|n0 listens at .*")));
             log = process.log();
         }
         var effective = new EnumMap<Setting, Effective>(Setting.class);
         // A job's second Raft group, for snapshots, may add a line with its longer request timeout.
-        LINE.matcher(log).results().forEach(line -> effective.putIfAbsent(Setting.ofFlag("--" + line.group(1)).orElseThrow(), new Effective(line.group(2), line.group(3))));
+        LINE.matcher(log)
+                .results()
+                .forEach(line -> effective.putIfAbsent(
+                        Setting.ofFlag("--" + line.group(1)).orElseThrow(),
+                        new Effective(line.group(2), line.group(3))));
         return effective;
     }
 
@@ -153,7 +161,9 @@ class SettingFormsTest {
     void everySettingHasTheSameEffectInEachForm(Kind kind, Source source) throws Exception {
         var expected = new EnumMap<Setting, Effective>(Setting.class);
         for (var setting : settingsOf(kind)) {
-            boolean lacksForm = source == Source.PROGRAM ? setting.method().isEmpty() : source == Source.FILE && setting == Setting.CONFIG;
+            boolean lacksForm = source == Source.PROGRAM
+                    ? setting.method().isEmpty()
+                    : source == Source.FILE && setting == Setting.CONFIG;
             var used = lacksForm ? Source.FLAG : source;
             give(used, setting, value(setting));
             expected.put(setting, new Effective(value(setting), used.name().toLowerCase(Locale.ROOT)));
@@ -175,13 +185,24 @@ class SettingFormsTest {
         var effective = start(kind);
 
         // The defaults of these are descriptions.
-        effective.keySet().removeAll(List.of(Setting.NODE, Setting.LISTEN, Setting.STATE_QUOTA, Setting.JOB_WORKERS, Setting.JOB_SNAPSHOT_INTERVAL));
-        assertThat(effective).isNotEmpty().allSatisfy((setting, actual) -> assertThat(actual).isEqualTo(new Effective(setting.defaultText(), "default")));
+        effective
+                .keySet()
+                .removeAll(List.of(
+                        Setting.NODE,
+                        Setting.LISTEN,
+                        Setting.STATE_QUOTA,
+                        Setting.JOB_WORKERS,
+                        Setting.JOB_SNAPSHOT_INTERVAL));
+        assertThat(effective)
+                .isNotEmpty()
+                .allSatisfy((setting, actual) ->
+                        assertThat(actual).isEqualTo(new Effective(setting.defaultText(), "default")));
     }
 
     @Test
     void flagOverridesVariableOverridesFileOverridesProgram() throws Exception {
-        flags.addAll(List.of("--node=n0", "--listen=localhost:0", "--print-settings", "--config", value(Setting.CONFIG)));
+        flags.addAll(
+                List.of("--node=n0", "--listen=localhost:0", "--print-settings", "--config", value(Setting.CONFIG)));
         entries.addAll(List.of("job-workers=2", "job-restarts=2", "job-voters=2"));
         variables.putAll(Map.of("GYRE_JOB_RESTARTS", "4", "GYRE_JOB_VOTERS", "4"));
         flags.addAll(List.of("--job-voters", "7"));
@@ -210,6 +231,8 @@ class SettingFormsTest {
         var effective = start(Kind.RELEASED_CLUSTER_JOB);
 
         effective.values().removeIf(actual -> !actual.origin().equals("variable"));
-        assertThat(effective).hasSize(9).allSatisfy((setting, actual) -> assertThat(actual.value()).isEqualTo(value(setting)));
+        assertThat(effective)
+                .hasSize(9)
+                .allSatisfy((setting, actual) -> assertThat(actual.value()).isEqualTo(value(setting)));
     }
 }

@@ -22,11 +22,12 @@ class SettingsTableTest {
     private static final Path GENERATED = Checkout.root().resolve("compatibility/target/configuration.md");
 
     private static String row(Setting setting) {
-        return "| `%s` | %s | %s | %s |\n".formatted(
-                setting.usage().replace("|", "\\|"),
-                setting.method().map(method -> "`" + method + "`").orElse(""),
-                withCode(setting.defaultText()),
-                withCode(setting.purpose()));
+        return "| `%s` | %s | %s | %s |\n"
+                .formatted(
+                        setting.usage().replace("|", "\\|"),
+                        setting.method().map(method -> "`" + method + "`").orElse(""),
+                        withCode(setting.defaultText()),
+                        withCode(setting.purpose()));
     }
 
     private static String withCode(String text) {
@@ -37,7 +38,9 @@ class SettingsTableTest {
     void manualListsTheDeclaredSettings() throws IOException {
         var page = Files.readString(PAGE);
         var tables = Setting.all().stream()
-                .collect(Collectors.groupingBy(setting -> "### " + setting.reader().heading() + "\n\n", Collectors.mapping(SettingsTableTest::row, Collectors.joining())));
+                .collect(Collectors.groupingBy(
+                        setting -> "### " + setting.reader().heading() + "\n\n",
+                        Collectors.mapping(SettingsTableTest::row, Collectors.joining())));
         assertThat(page).contains(tables.keySet());
         for (var table : tables.entrySet()) {
             var text = table.getKey() + "| flag | method | default | meaning |\n|---|---|---|---|\n" + table.getValue();
@@ -51,8 +54,12 @@ class SettingsTableTest {
     @Test
     void declaredMethodsExist() {
         var methods = Stream.of(NetSettings.class, NetOptions.class, ReplicaSpec.class, JobSettings.class)
-                .flatMap(type -> Stream.of(type.getMethods()).map(method -> type.getSimpleName() + "." + method.getName()));
+                .flatMap(type ->
+                        Stream.of(type.getMethods()).map(method -> type.getSimpleName() + "." + method.getName()));
 
-        assertThat(methods).containsAll(Setting.all().stream().flatMap(setting -> setting.method().stream()).toList());
+        assertThat(methods)
+                .containsAll(Setting.all().stream()
+                        .flatMap(setting -> setting.method().stream())
+                        .toList());
     }
 }

@@ -114,7 +114,9 @@ class DefiniteErrorTest {
 
     @Test
     void definiteCodeStaysDefiniteWhateverTheSenderClaims() {
-        assertThat(new ErrorBody(ErrorCode.ABORT.value(), "", false, null).toError().isDefinite())
+        assertThat(new ErrorBody(ErrorCode.ABORT.value(), "", false, null)
+                        .toError()
+                        .isDefinite())
                 .isTrue();
     }
 }

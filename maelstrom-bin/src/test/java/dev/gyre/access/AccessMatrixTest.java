@@ -75,11 +75,16 @@ class AccessMatrixTest {
             raft_heartbeat raft_heartbeat_ack raft_snapshot raft_snapshot_ack raft_timeout_now raft_read_index
             raft_read_index_reply raft_forward raft_forward_failed raft_seek raft_known raft_admit raft_beats""");
 
-    private static final Map<String, String> REPLICATED_NODE =
-            Map.of(READ, "raft_status raft_replica raft_replicas raft_liveness raft_group raft_report", ADMIN, """
+    private static final Map<String, String> REPLICATED_NODE = Map.of(
+            READ,
+            "raft_status raft_replica raft_replicas raft_liveness raft_group raft_report",
+            ADMIN,
+            """
             raft_add_member raft_remove_member raft_transfer raft_backup raft_drain raft_undrain
             raft_restore_begin raft_restore_part raft_restore_commit
-            raft_read_backup raft_begin_upload raft_write_upload raft_refuse""", MEMBERS, """
+            raft_read_backup raft_begin_upload raft_write_upload raft_refuse""",
+            MEMBERS,
+            """
             raft_restore_check raft_restore_check_ok raft_status_ok raft_members_ok raft_transfer_ok raft_backup_ok
             raft_restore_progress raft_restore_ok raft_replica_ok raft_replicas_ok raft_drain_ok raft_liveness_ok
             raft_group_ok raft_backup_part raft_upload_progress raft_check_upload raft_refuse_ok raft_report_ok""");

@@ -6,7 +6,6 @@ import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.config.CommandLine;
-import dev.gyre.core.host.NodeConfig;
 import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.host.NodeRuntime;
 import io.micrometer.core.instrument.MeterRegistry;

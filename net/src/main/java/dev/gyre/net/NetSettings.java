@@ -211,7 +211,8 @@ public record NetSettings(
      */
     public NetSettings withArguments(List<String> words) {
         if (arguments instanceof CommandLine) {
-            throw new IllegalStateException("withArguments would discard settings of the command line: pass all arguments to NetSettings.fromCommandLine");
+            throw new IllegalStateException(
+                    "withArguments would discard settings of the command line: pass all arguments to NetSettings.fromCommandLine");
         }
         return replacingArguments(words);
     }

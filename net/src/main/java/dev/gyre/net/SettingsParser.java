@@ -6,14 +6,10 @@ import dev.gyre.core.config.Given;
 import dev.gyre.core.config.Setting;
 import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.config.Values;
-import dev.gyre.core.host.Flags;
-import dev.gyre.core.host.NodeConfig;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -121,7 +117,9 @@ final class SettingsParser {
                 Kind.OPTION,
                 NetSettings::stopTimeout,
                 (it, time) -> it.stoppingWithin(Values.duration("the value", time)));
-        if (value(Setting.LISTEN).isEmpty() && base.listen().equals(base.peers().get(base.nodeId())) && value(Setting.PEERS).isPresent()) {
+        if (value(Setting.LISTEN).isEmpty()
+                && base.listen().equals(base.peers().get(base.nodeId()))
+                && value(Setting.PEERS).isPresent()) {
             values.attribute(Setting.LISTEN, "follows " + Setting.PEERS.key());
         }
         var secured = withTls(settings.result);
@@ -190,7 +188,8 @@ final class SettingsParser {
             values.report(setting, getter.apply(result), getter.apply(defaults));
         }
 
-        private void set(Setting setting, String value, Kind kind, Function<T, Object> getter, BiFunction<T, String, T> setter) {
+        private void set(
+                Setting setting, String value, Kind kind, Function<T, Object> getter, BiFunction<T, String, T> setter) {
             T changed;
             try {
                 changed = setter.apply(result, value);

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.Configuration;
 import dev.gyre.core.config.Setting;
-import dev.gyre.core.host.NodeConfig;
 import dev.gyre.testsupport.CapturedLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,9 +38,10 @@ class EmbeddedFlagsTest {
     }
 
     private static SettingsParser parser(List<String> arguments) {
-        return SettingsParser.ofEmbedded(new Configuration(Configuration.Kind.EMBEDDED, arguments, Map.of(), Set.of()), warning -> {
-            throw new AssertionError(warning);
-        });
+        return SettingsParser.ofEmbedded(
+                new Configuration(Configuration.Kind.EMBEDDED, arguments, Map.of(), Set.of()), warning -> {
+                    throw new AssertionError(warning);
+                });
     }
 
     /** Starts and stops a node that creates a file, and returns its warnings about flags. */
@@ -179,7 +179,8 @@ class EmbeddedFlagsTest {
 
     @Test
     void variableIsReportedAndNotRead() {
-        var config = new Configuration(Configuration.Kind.EMBEDDED, List.of(), Map.of("GYRE_DATA_DIR", "data"), Set.of());
+        var config =
+                new Configuration(Configuration.Kind.EMBEDDED, List.of(), Map.of("GYRE_DATA_DIR", "data"), Set.of());
 
         assertThat(config.get(Setting.DATA_DIR)).isEmpty();
         assertThat(config.check()).singleElement().asString().contains("GYRE_DATA_DIR");

@@ -39,8 +39,8 @@ class NetNodeTest {
     }
 
     private static void awaitReaching(NetNode<Msg, String> node, String other) {
-        await().until(() -> node.status().peers().stream()
-                        .anyMatch(peer -> peer.node().equals(other) && peer.isConnected()));
+        await().until(() ->
+                node.status().peers().stream().anyMatch(peer -> peer.node().equals(other) && peer.isConnected()));
     }
 
     @Test

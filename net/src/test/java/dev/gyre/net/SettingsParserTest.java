@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.config.Configuration;
-import dev.gyre.core.host.NodeConfig;
 import dev.gyre.net.host.NodeRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -42,7 +42,9 @@ class ChangedEntriesTest {
     }
 
     interface Annotated {
-        record Put(@JsonProperty("note") Optional<String> remark, @JsonAlias("tag") @Nullable String label) {}
+        record Put(
+                @JsonProperty("note") Optional<String> remark,
+                @JsonAlias("tag") @Nullable String label) {}
     }
 
     interface Reduced {
@@ -100,7 +102,9 @@ class ChangedEntriesTest {
         assertThatThrownBy(() -> EntryCodec.json(Renamed.Put.class).decode(released))
                 .hasMessageContaining(RENAMED);
 
-        assertThat(encode(NOTED)).asString(UTF_8).isEqualTo("{\"type\":\"put\",\"note\":\"n\",\"@known\":\"7yiZ.IVoo.\"}");
+        assertThat(encode(NOTED))
+                .asString(UTF_8)
+                .isEqualTo("{\"type\":\"put\",\"note\":\"n\",\"@known\":\"7yiZ.IVoo.\"}");
         assertThat(JsonRecords.of(Original.Put.class).decode(encode(NOTED))).isEqualTo(NOTED);
     }
 

@@ -86,8 +86,7 @@ class LargeEntriesTest {
                 when it.here() -> count("committed");
                 case Event.Signal<Fill, RaftEvent<byte[]>>(RaftEvent.ProposalFailed<byte[]> it) ->
                     count(raft.code(it) + ": " + it.reason());
-                case Event.Signal<Fill, RaftEvent<byte[]>>(RaftEvent.ProposalUnknown<byte[]> it) ->
-                    count("unknown");
+                case Event.Signal<Fill, RaftEvent<byte[]>>(RaftEvent.ProposalUnknown<byte[]> it) -> count("unknown");
                 default -> {}
             }
         }

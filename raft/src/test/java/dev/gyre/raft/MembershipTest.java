@@ -221,8 +221,7 @@ class MembershipTest {
                 .then(() -> {
                     assertThat(group.applied("n2")).isEmpty();
                     assertFailed(group.raft("n2").read(), ErrorCode.TEMPORARILY_UNAVAILABLE, "is not a member");
-                    assertThat(group.monitoring("n2").obstacles.values())
-                            .containsExactly("not-a-member");
+                    assertThat(group.monitoring("n2").obstacles.values()).containsExactly("not-a-member");
                     group.stop("n2");
                     group.wipe("n2");
                     group.start("n2");

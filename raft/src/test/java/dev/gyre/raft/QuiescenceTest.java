@@ -168,7 +168,8 @@ class QuiescenceTest {
         var problems = new ArrayList<Problem>();
         var internals = new ArrayList<GroupInternals>();
         var counts = new ArrayList<Integer>();
-        Runnable count = () -> internals.forEach(group -> counts.add(group.health().findings().size()));
+        Runnable count = () ->
+                internals.forEach(group -> counts.add(group.health().findings().size()));
         Simulation.<HostMessage, Runnable>of(HostMessage.class, node -> {
                     var probe = probes.start(node);
                     internals.add(probe.raft("g0").internals());

@@ -76,8 +76,10 @@ class MistakeTest {
             script.expect(() -> client.query(new Registry.Get("b")), Optional.of("good"));
             script.get(
                     () -> script.operator(Wire.MAIN).problems("n1"),
-                    problems ->
-                            assertThat(problems).singleElement().asString().contains("[machine-calls-dropped]", "the timer \"a\""));
+                    problems -> assertThat(problems)
+                            .singleElement()
+                            .asString()
+                            .contains("[machine-calls-dropped]", "the timer \"a\""));
         });
     }
 
@@ -109,7 +111,9 @@ class MistakeTest {
             script.pause(Duration.ofSeconds(10));
             script.get(
                     () -> operator.problems("n1"),
-                    problems -> assertThat(problems).anyMatch(problem -> problem.is(RaftProblem.MACHINE_HALTED) && problem.text().contains("bad is not allowed")));
+                    problems -> assertThat(problems)
+                            .anyMatch(problem -> problem.is(RaftProblem.MACHINE_HALTED)
+                                    && problem.text().contains("bad is not allowed")));
 
             script.expectError(() -> operator.refuse("n1", 1), "[command-not-refusable]");
             script.expect(() -> operator.refuseAsAdvised("n1"), true);

@@ -128,7 +128,8 @@ class OperationTest {
             var node = cluster.get("n0");
             node.addGroup("names", Registry.SPEC);
             assertThat(node.findings().join())
-                    .anyMatch(problem -> problem.is(RaftProblem.NO_LEADER) && problem.text().contains("names"));
+                    .anyMatch(problem ->
+                            problem.is(RaftProblem.NO_LEADER) && problem.text().contains("names"));
 
             var misspelt = Cluster.at(cluster.addresses()).withGroup("nmes").withTimeout(Duration.ofSeconds(2));
             try (var client = ReplicaClient.connect(misspelt, Registry.SPEC)) {

@@ -87,10 +87,11 @@ final class Operator {
     Promise<Boolean> refuseAsAdvised(String node) {
         return Promises.andThen(problems(node), problems -> {
             var flag = group.isEmpty() ? "" : " --group " + group;
-            var advice = Pattern.compile("\"raft-admin refuse (\\d+)" + flag + "\"").matcher(problems.stream()
-                    .filter(problem -> problem.is(RaftProblem.MACHINE_HALTED))
-                    .map(Problem::text)
-                    .collect(Collectors.joining()));
+            var advice = Pattern.compile("\"raft-admin refuse (\\d+)" + flag + "\"")
+                    .matcher(problems.stream()
+                            .filter(problem -> problem.is(RaftProblem.MACHINE_HALTED))
+                            .map(Problem::text)
+                            .collect(Collectors.joining()));
             return advice.find() ? refuse(node, Long.parseLong(advice.group(1))) : Promises.ok(false);
         });
     }

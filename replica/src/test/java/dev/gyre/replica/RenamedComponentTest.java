@@ -99,7 +99,8 @@ class RenamedComponentTest {
 
     private void expectHaltUntilAnnotated(Script script) {
         deploy(script, RENAMED);
-        script.then(() -> assertThat(replicas.getLast().findings()).map(Problem::code).containsExactly("field-renamed"));
+        script.then(() ->
+                assertThat(replicas.getLast().findings()).map(Problem::code).containsExactly("field-renamed"));
         script.expectError(() -> replicas.getLast().read(machine -> true), CODE, "text", "body");
         deploy(script, ReplicaSpec.of(Annotated.class, Annotated::new).withVersion(3));
         append(script, "b", "ab");

@@ -55,18 +55,13 @@ final class Script {
     }
 
     static void run(long seed, Simulation<ReplicaProtocol, Runnable> simulation, Consumer<Script> scenario) {
-        simulation
-                .nodes(3)
-                .faults(FaultPlan.NONE)
-                .chaos(Duration.ofMinutes(5))
-                .run(seed, run -> {
-                    var script = new Script(run);
-                    scenario.accept(script);
-                    script.next();
-                    run.check(() -> assertThat(script.isComplete)
-                            .as("all steps have ended")
-                            .isTrue());
-                });
+        simulation.nodes(3).faults(FaultPlan.NONE).chaos(Duration.ofMinutes(5)).run(seed, run -> {
+            var script = new Script(run);
+            scenario.accept(script);
+            script.next();
+            run.check(() ->
+                    assertThat(script.isComplete).as("all steps have ended").isTrue());
+        });
     }
 
     static void run(ReplicaSpec<?, ?, ?> spec, Consumer<Script> scenario) {
@@ -158,7 +153,10 @@ final class Script {
 
     /** Makes a request that has to fail definitely, with an error whose text and code contain the given parts. */
     <T> void expectError(Supplier<Promise<T>> request, String... texts) {
-        call(request, outcome -> assertThat(definiteError(outcome).problem()).asString().contains(texts));
+        call(
+                request,
+                outcome ->
+                        assertThat(definiteError(outcome).problem()).asString().contains(texts));
     }
 
     <T> void expect(Supplier<Promise<T>> request, T reply) {

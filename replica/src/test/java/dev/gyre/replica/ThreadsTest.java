@@ -110,7 +110,8 @@ class ThreadsTest {
                                 .join())
                         .isEqualTo(new Office.Counted(7, 1));
                 NetCluster.await()
-                        .until(() -> stuck.findings().join().stream().anyMatch(problem -> problem.is(NodeProblem.APPLY_STALLED)));
+                        .until(() -> stuck.findings().join().stream()
+                                .anyMatch(problem -> problem.is(NodeProblem.APPLY_STALLED)));
             } finally {
                 release.complete(true);
             }

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -44,13 +43,16 @@ class TutorialFlagsTest {
 
     private Replica<Add, Long, Counter> start(Edition edition, String... args) throws IOException {
         if (edition == Edition.RELEASED) {
-            var settings = NetSettings.of(args[0]).withPeers(args[1]).dataIn(folder).withArguments(List.of(args));
+            var settings =
+                    NetSettings.of(args[0]).withPeers(args[1]).dataIn(folder).withArguments(List.of(args));
             return Replica.start(settings, Counter.class, Counter::new);
         }
         assertThat(Files.readString(Checkout.root().resolve("docs/guide/tutorial-replica.md")))
                 .as("the call that this method repeats")
                 .contains("Replica.start(NetSettings.fromCommandLine(args), Counter.class, Counter::new)");
-        var all = Stream.concat(Stream.of("--data-dir=" + folder, "--node=" + args[0], "--peers"), Stream.of(args).skip(1));
+        var all = Stream.concat(
+                Stream.of("--data-dir=" + folder, "--node=" + args[0], "--peers"),
+                Stream.of(args).skip(1));
         return Replica.start(NetSettings.fromCommandLine(all.toArray(String[]::new)), Counter.class, Counter::new);
     }
 
@@ -74,7 +76,8 @@ class TutorialFlagsTest {
     @EnumSource
     void serverWarnsOnlyAboutFlagsThatAReplicaDoesNotRead(Edition edition) throws IOException {
         try (var log = new CapturedLog()) {
-            start(edition,
+            start(
+                            edition,
                             "n0",
                             "n0=" + NetCluster.freeAddress(),
                             "--cluster-state=existing",

@@ -5,24 +5,19 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.config.Setting;
 import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.host.Flags;
-import dev.gyre.core.host.NetworkHost;
 import dev.gyre.core.host.Node;
 import dev.gyre.core.host.NodeConfig;
 import dev.gyre.core.link.LinkSettings;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.control.Answer;
-import dev.gyre.stream.control.ControlSettings;
 import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.handle.JobHandle;
 import dev.gyre.stream.lookup.QueryService;
 import dev.gyre.stream.metrics.JobMetrics;
-import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobConsole;
 import dev.gyre.stream.node.JobControl;
-import dev.gyre.stream.node.JobFlags;
-import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobNodeSettings;
 import dev.gyre.stream.node.JobRouter;
@@ -33,13 +28,10 @@ import dev.gyre.stream.query.QueryResult;
 import dev.gyre.stream.routes.RouteService;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.snapshot.SnapshotLocation;
-import dev.gyre.stream.snapshot.SnapshotStores;
-import dev.gyre.stream.transport.TransportMode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -198,7 +190,14 @@ public final class ClusterJob {
          */
         public static Settings workers(int workers) {
             var usual = JobSettings.DEFAULTS.fields;
-            return new Settings(workers, usual.voters, JobSettings.SNAPSHOT_INTERVAL, usual.heartbeatTimeout, usual.timing, usual.links, usual.replicatedSnapshots);
+            return new Settings(
+                    workers,
+                    usual.voters,
+                    JobSettings.SNAPSHOT_INTERVAL,
+                    usual.heartbeatTimeout,
+                    usual.timing,
+                    usual.links,
+                    usual.replicatedSnapshots);
         }
 
         /**
@@ -232,7 +231,11 @@ public final class ClusterJob {
          * @throws IllegalArgumentException if {@code interval} is not positive
          */
         public Settings snapshotEvery(Duration interval) {
-            return with(JobSettings.requirePositive(interval, "the snapshot interval"), heartbeatTimeout, snapshotFolder, restarts);
+            return with(
+                    JobSettings.requirePositive(interval, "the snapshot interval"),
+                    heartbeatTimeout,
+                    snapshotFolder,
+                    restarts);
         }
 
         /**
@@ -242,7 +245,11 @@ public final class ClusterJob {
          * @throws IllegalArgumentException if {@code timeout} is not positive
          */
         public Settings heartbeatTimeout(Duration timeout) {
-            return with(snapshotInterval, JobSettings.requirePositive(timeout, "the heartbeat timeout"), snapshotFolder, restarts);
+            return with(
+                    snapshotInterval,
+                    JobSettings.requirePositive(timeout, "the heartbeat timeout"),
+                    snapshotFolder,
+                    restarts);
         }
 
         private Settings with(Duration interval, Duration timeout, Optional<Path> folder, int limit) {
@@ -259,7 +266,9 @@ public final class ClusterJob {
                 next.timing = timing;
                 next.links = links;
                 next.replicatedSnapshots = snapshots;
-                next.snapshots = snapshotFolder.filter(any -> job.snapshotLocation().isEmpty()).map(SnapshotLocation::of);
+                next.snapshots = snapshotFolder
+                        .filter(any -> job.snapshotLocation().isEmpty())
+                        .map(SnapshotLocation::of);
                 next.restarts = restarts;
             });
         }
@@ -300,7 +309,8 @@ public final class ClusterJob {
         return embed(node, groups, ClusterLaunch.embedded(job, settings, node.arguments()), records);
     }
 
-    private static ClusterJob embed(NodeContext<?, ?> node, RaftGroups<?> groups, ClusterLaunch launch, LongSupplier records) {
+    private static ClusterJob embed(
+            NodeContext<?, ?> node, RaftGroups<?> groups, ClusterLaunch launch, LongSupplier records) {
         var job = launch.job();
         if (groups.names().contains(JobNode.GROUP)) {
             throw new IllegalArgumentException(
@@ -308,8 +318,7 @@ public final class ClusterJob {
                             + "\": ClusterJob.embed gives a node one job, and this node has one. For several, call ClusterJobs.embed once, and add each job to the result");
         }
         var membership = membership(node, groups);
-        var jobNode = launch
-                .embedNode(node, groups, membership);
+        var jobNode = launch.embedNode(node, groups, membership);
         var graph = graph(job);
         node.embed(
                 JobControl.class, (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph, records));
@@ -359,9 +368,11 @@ public final class ClusterJob {
      * @param records supplies the {@code records} field of this node's {@code job_status} replies
      * @since 0.4.0
      */
-    public static void run(Function<NodeContext<?, ?>, Job> job, JobSettings settings, LongSupplier records, String... arguments) {
+    public static void run(
+            Function<NodeContext<?, ?>, Job> job, JobSettings settings, LongSupplier records, String... arguments) {
         var words = new ArrayList<>(List.of(arguments));
-        var folder = settings.fields.dataDir.filter(any -> !NodeConfig.orExit(arguments).isSet(Node.DATA_DIR));
+        var folder = settings.fields.dataDir.filter(
+                any -> !NodeConfig.orExit(arguments).isSet(Node.DATA_DIR));
         folder.ifPresent(path -> words.add(Node.DATA_DIR + "=" + path));
         Node.run(
                 JobControl.class,
@@ -388,7 +399,8 @@ public final class ClusterJob {
             LongSupplier records) {
         var groups = RaftGroups.embed(node);
         var built = job.apply(node);
-        var launch = new ClusterLaunch(built, settings.apply(built), new JobOverrides(SettingValues.of(node.arguments())));
+        var launch =
+                new ClusterLaunch(built, settings.apply(built), new JobOverrides(SettingValues.of(node.arguments())));
         var jobNode = launch.embedNode(node, groups, membership(node, groups));
         var graph = graph(launch.job());
         serve(node, jobNode, graph);

@@ -7,14 +7,12 @@ import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.lookup.QueryService;
 import dev.gyre.stream.node.JobConsole;
 import dev.gyre.stream.node.JobControl;
-import dev.gyre.stream.node.JobFlags;
 import dev.gyre.stream.node.JobMessage;
 import dev.gyre.stream.node.JobNode;
 import dev.gyre.stream.node.JobRouter;
 import dev.gyre.stream.node.MembershipAdminService;
 import dev.gyre.stream.routes.RouteService;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -91,7 +89,9 @@ public final class ClusterJobs {
     private ClusterJob addNamed(ClusterLaunch launch) {
         var job = launch.job();
         if (launch.overridesSavepoint()) {
-            throw new InvalidSetting(Setting.JOB_SAVEPOINT.flag() + " would apply to every job of this node: give one job its savepoint with JobSettings.withSavepoint");
+            throw new InvalidSetting(
+                    Setting.JOB_SAVEPOINT.flag()
+                            + " would apply to every job of this node: give one job its savepoint with JobSettings.withSavepoint");
         }
         if (!NAME.matcher(job.name()).matches()) {
             throw new IllegalArgumentException("the job \"" + job.name()
@@ -126,7 +126,9 @@ public final class ClusterJobs {
                             : "the node already has a job \"" + name + "\": give each job a name of its own");
         }
         JobNode jobNode = nodes.add(
-                name, (NodeContext<JobMessage, JobNode.Signal> own) -> launch.createNode(own, groups, membership, groupSuffix));
+                name,
+                (NodeContext<JobMessage, JobNode.Signal> own) ->
+                        launch.createNode(own, groups, membership, groupSuffix));
         var graph = ClusterJob.graph(job);
         clients.add(name, (NodeContext<JobControl, Void> own) -> new JobConsole(own, jobNode, graph, () -> 0));
         if (name.equals(JobRouter.DEFAULT)) {

@@ -37,7 +37,10 @@ final class ClusterLaunch {
     /** Returns the launch of a job in a node that has these arguments, and its own storage. */
     static ClusterLaunch embedded(Job job, JobSettings settings, List<String> arguments) {
         settings.fields.dataDir.ifPresent(folder -> LoggerFactory.getLogger(ClusterJob.class)
-                .warn("job \"{}\" is embedded, so it uses the storage of its node and not {}: give the folder to the node", job.name(), folder));
+                .warn(
+                        "job \"{}\" is embedded, so it uses the storage of its node and not {}: give the folder to the node",
+                        job.name(),
+                        folder));
         return new ClusterLaunch(job, settings, new JobOverrides(SettingValues.of(arguments)));
     }
 
@@ -56,12 +59,17 @@ final class ClusterLaunch {
 
     /** Adds the job to a node as its only one. */
     JobNode embedNode(NodeContext<?, ?> node, RaftGroups<?> groups, MembershipAdminService membership) {
-        return node.embed(JobMessage.class, (NodeContext<JobMessage, JobNode.Signal> own) -> createNode(own, groups, membership, ""));
+        return node.embed(
+                JobMessage.class,
+                (NodeContext<JobMessage, JobNode.Signal> own) -> createNode(own, groups, membership, ""));
     }
 
     /** @param groupSuffix distinguishes the job's Raft groups from those of the node's other jobs */
     JobNode createNode(
-            NodeContext<JobMessage, JobNode.Signal> node, RaftGroups<?> groups, MembershipAdminService membership, String groupSuffix) {
+            NodeContext<JobMessage, JobNode.Signal> node,
+            RaftGroups<?> groups,
+            MembershipAdminService membership,
+            String groupSuffix) {
         job.checkInitialValues();
         job.warnOfSnapshotsInMemory(Optional.empty());
         var nodeSettings = new JobNodeSettings(
@@ -85,7 +93,9 @@ final class ClusterLaunch {
                 .autoscaled(job.autoscaler())
                 .startingFrom(job.readableSavepoint())
                 .withoutSavepoint(job.missingSavepoint());
-        var ownGroups = groups.names().stream().filter(group -> !otherGroups.contains(group)).toList();
+        var ownGroups = groups.names().stream()
+                .filter(group -> !otherGroups.contains(group))
+                .toList();
         membership.manage(jobNode, ownGroups, settings.voters);
         return jobNode;
     }
@@ -94,7 +104,11 @@ final class ClusterLaunch {
         overrides.report(job, node);
         var values = overrides.values();
         var defaults = JobSettings.DEFAULTS.fields;
-        values.report(Setting.JOB_HEARTBEAT_TIMEOUT, job.name(), node.control().heartbeatTimeout(), defaults.heartbeatTimeout);
+        values.report(
+                Setting.JOB_HEARTBEAT_TIMEOUT,
+                job.name(),
+                node.control().heartbeatTimeout(),
+                defaults.heartbeatTimeout);
         values.report(Setting.JOB_VOTERS, job.name(), node.controllers(), defaults.voters);
         values.report(Setting.JOB_VERSION, job.name(), flags.version(), defaults.version);
         values.report(Setting.DRAIN_TIMEOUT, job.name(), flags.drainTimeout(), defaults.drainTimeout);

@@ -258,7 +258,8 @@ public final class Job {
     }
 
     private Job with(Start first) {
-        return new Job(name, plan, types, initialValues, Optional.of(first), stateStorage, snapshotLocation, autoscaler);
+        return new Job(
+                name, plan, types, initialValues, Optional.of(first), stateStorage, snapshotLocation, autoscaler);
     }
 
     private void requireNoLogSource() {
@@ -286,8 +287,7 @@ public final class Job {
      * @see dev.gyre.stream.autoscale.Autoscaler
      */
     public Job autoscaled(AutoscalerSettings settings) {
-        return new Job(
-                name, plan, types, initialValues, start, stateStorage, snapshotLocation, Optional.of(settings));
+        return new Job(name, plan, types, initialValues, start, stateStorage, snapshotLocation, Optional.of(settings));
     }
 
     /** Returns the settings given to {@link #autoscaled}, if any. */
@@ -318,9 +318,10 @@ public final class Job {
 
     /** Returns why the job cannot start without a snapshot of its own, if the folder of its savepoint did not exist. */
     Optional<String> missingSavepoint() {
-        return start.flatMap(Start::whyMissing).map(
-                why -> why + ". Job \"" + name
-                        + "\" needs it until it has a snapshot of its own: correct the path, or start the job without a savepoint");
+        return start.flatMap(Start::whyMissing)
+                .map(
+                        why -> why + ". Job \"" + name
+                                + "\" needs it until it has a snapshot of its own: correct the path, or start the job without a savepoint");
     }
 
     /**

@@ -36,7 +36,9 @@ record JobOverrides(SettingValues values, boolean readsVariables) {
     }
 
     boolean has(Setting setting) {
-        return values.peek(setting).filter(given -> readsVariables || given.source() != Given.Source.VARIABLE).isPresent();
+        return values.peek(setting)
+                .filter(given -> readsVariables || given.source() != Given.Source.VARIABLE)
+                .isPresent();
     }
 
     private <T> Optional<T> read(Setting setting, Function<String, T> parser) {
@@ -44,7 +46,10 @@ record JobOverrides(SettingValues values, boolean readsVariables) {
     }
 
     private <T> JobSettings set(
-            JobSettings base, Setting setting, Function<String, T> parser, BiFunction<JobSettings, T, JobSettings> setter) {
+            JobSettings base,
+            Setting setting,
+            Function<String, T> parser,
+            BiFunction<JobSettings, T, JobSettings> setter) {
         return read(setting, text -> setter.apply(base, parser.apply(text))).orElse(base);
     }
 
@@ -81,7 +86,9 @@ record JobOverrides(SettingValues values, boolean readsVariables) {
         var located = read(Setting.JOB_SNAPSHOTS, text -> job.snapshotsIn(requireFound(location(text, known))))
                 .or(() -> own.snapshots.map(job::snapshotsIn))
                 .orElse(job);
-        var started = read(Setting.JOB_SAVEPOINT, text -> startingFrom(located, location(text, located.snapshotLocation())))
+        var started = read(
+                        Setting.JOB_SAVEPOINT,
+                        text -> startingFrom(located, location(text, located.snapshotLocation())))
                 .or(() -> own.savepoint.map(savepoint -> startingFrom(located, savepoint)))
                 .orElse(located);
         return read(Setting.JOB_STATE, text -> started.stateIn(StateStorage.of(text)))
@@ -97,14 +104,19 @@ record JobOverrides(SettingValues values, boolean readsVariables) {
 
     /** Catches a bucket without its scheme. An absolute path is not checked, because its file server may be down. */
     private static SnapshotLocation requireFound(SnapshotLocation location) {
-        location.folder().filter(folder -> !folder.isAbsolute() && !Files.isDirectory(folder)).ifPresent(folder -> {
-            throw new IllegalArgumentException("the folder " + folder.toAbsolutePath() + " does not exist. Create it, or name a bucket as s3://bucket/prefix");
-        });
+        location.folder()
+                .filter(folder -> !folder.isAbsolute() && !Files.isDirectory(folder))
+                .ifPresent(folder -> {
+                    throw new IllegalArgumentException("the folder " + folder.toAbsolutePath()
+                            + " does not exist. Create it, or name a bucket as s3://bucket/prefix");
+                });
         return location;
     }
 
     private static Job startingFrom(Job job, SnapshotLocation savepoint) {
-        boolean lacksServer = savepoint.folder().isEmpty() && savepoint.endpoint().isEmpty() && savepoint.region().isEmpty();
+        boolean lacksServer = savepoint.folder().isEmpty()
+                && savepoint.endpoint().isEmpty()
+                && savepoint.region().isEmpty();
         return job.startingFrom(job.snapshotLocation()
                 .filter(own -> lacksServer && own.folder().isEmpty())
                 .map(savepoint::onServerOf)
@@ -112,14 +124,18 @@ record JobOverrides(SettingValues values, boolean readsVariables) {
     }
 
     private static List<String> names(String list) {
-        return Arrays.stream(list.split(",")).map(String::strip).filter(id -> !id.isEmpty()).toList();
+        return Arrays.stream(list.split(","))
+                .map(String::strip)
+                .filter(id -> !id.isEmpty())
+                .toList();
     }
 
     /** Reports the values with which a job's node is created, as far as local and cluster jobs share them. */
     void report(Job job, JobNodeSettings node) {
         var none = Optional.empty();
         var interval = node.control().snapshotInterval().map(Values::format).orElse("none");
-        var usual = node.control().snapshotInterval().isEmpty() ? interval : Values.format(JobSettings.SNAPSHOT_INTERVAL);
+        var usual =
+                node.control().snapshotInterval().isEmpty() ? interval : Values.format(JobSettings.SNAPSHOT_INTERVAL);
         values.report(Setting.JOB_WORKERS, job.name(), node.control().workersToBegin(), none);
         values.report(Setting.JOB_SNAPSHOTS, job.name(), job.snapshotLocation(), none);
         values.report(Setting.JOB_SNAPSHOT_INTERVAL, job.name(), interval, usual);

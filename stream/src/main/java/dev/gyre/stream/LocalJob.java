@@ -244,13 +244,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
          */
         public Settings durableIn(Path folder) {
             var folders = LocalFolders.in(folder);
-            return new Settings(
-                    workers,
-                    maxWorkers,
-                    folders.snapshots(),
-                    snapshotInterval,
-                    folders.log(),
-                    restarts);
+            return new Settings(workers, maxWorkers, folders.snapshots(), snapshotInterval, folders.log(), restarts);
         }
 
         private ControlSettings control() {
@@ -452,20 +446,27 @@ public final class LocalJob implements JobHandle, AutoCloseable {
         return launch(overrides.place(job, JobSettings.DEFAULTS), settings, overrides);
     }
 
-    private static LocalJob configure(Job job, JobSettings settings, JobOverrides overrides) throws InterruptedException {
+    private static LocalJob configure(Job job, JobSettings settings, JobOverrides overrides)
+            throws InterruptedException {
         var chosen = overrides.forLocalJob(settings).fields;
         var placed = overrides.place(job, settings);
         var folders = LocalFolders.of(job.name(), chosen.dataDir, placed.snapshotLocation());
-        boolean canResume = chosen.dataDir.isPresent() || placed.snapshotLocation().isPresent();
-        var interval = chosen.snapshotInterval.or(() -> Optional.of(JobSettings.SNAPSHOT_INTERVAL).filter(any -> canResume));
+        boolean canResume =
+                chosen.dataDir.isPresent() || placed.snapshotLocation().isPresent();
+        var interval = chosen.snapshotInterval.or(
+                () -> Optional.of(JobSettings.SNAPSHOT_INTERVAL).filter(any -> canResume));
         int maxWorkers = chosen.maxWorkers.orElse(chosen.workers);
         if (maxWorkers < chosen.workers) {
-            throw new IllegalArgumentException("job \"" + job.name() + "\" cannot start " + chosen.workers + " workers, because its maximum is "
-                    + maxWorkers + ": raise " + Setting.JOB_MAX_WORKERS.flag() + " or withMaxWorkers");
+            throw new IllegalArgumentException(
+                    "job \"" + job.name() + "\" cannot start " + chosen.workers + " workers, because its maximum is "
+                            + maxWorkers + ": raise " + Setting.JOB_MAX_WORKERS.flag() + " or withMaxWorkers");
         }
         overrides.values().report(Setting.DATA_DIR, chosen.dataDir.map(Path::toAbsolutePath), Optional.empty());
         overrides.values().report(Setting.JOB_MAX_WORKERS, maxWorkers, chosen.workers);
-        return launch(placed, new Settings(chosen.workers, maxWorkers, folders.snapshots(), interval, folders.log(), chosen.restarts), overrides);
+        return launch(
+                placed,
+                new Settings(chosen.workers, maxWorkers, folders.snapshots(), interval, folders.log(), chosen.restarts),
+                overrides);
     }
 
     private static LocalJob launch(Job job, Settings settings, JobOverrides overrides) throws InterruptedException {
@@ -516,7 +517,8 @@ public final class LocalJob implements JobHandle, AutoCloseable {
             throw new IllegalArgumentException(
                     "job \"" + job.name() + "\" is autoscaled up to " + autoscaler.maxWorkers()
                             + " workers, but its settings allow only " + settings.maxWorkers + ": add withMaxWorkers("
-                            + autoscaler.maxWorkers() + ") to the JobSettings, or upTo(" + autoscaler.maxWorkers() + ") to the LocalJob.Settings");
+                            + autoscaler.maxWorkers() + ") to the JobSettings, or upTo(" + autoscaler.maxWorkers()
+                            + ") to the LocalJob.Settings");
         }
     }
 

@@ -285,8 +285,8 @@ public final class Windowed<K, T> {
         }
         Aggregate<?, ?, ?> guarded = stream.errors().wrap(aggregate, Aggregates::guarded);
         var readers = new ResultReaders(stream.graph());
-        var settings =
-                new EventTimeOperator.Settings(name, latenessNanos, lateHandler.isPresent() ? Set.of(0) : Set.of(), isOrderFree, readers);
+        var settings = new EventTimeOperator.Settings(
+                name, latenessNanos, lateHandler.isPresent() ? Set.of(0) : Set.of(), isOrderFree, readers);
         var factory = definition.operator.apply(settings, guarded);
         var results = splitLate(stream.addStateful(name, factory, stream.partitionedWithEventTime(name)));
         stream.graph().declare(name, WindowDeclarations.withLateness(declaration, latenessNanos));

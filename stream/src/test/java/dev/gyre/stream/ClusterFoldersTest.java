@@ -69,8 +69,9 @@ class ClusterFoldersTest {
                     assertThat(cluster.status().phase()).isEqualTo("running");
                     assertThat(cluster.notices()).contains(JobProblem.INPUT_NOT_SHARED.id(), "a.txt", "n0", "n1");
                     assertThat(ClusterScript.NODES)
-                            .allSatisfy(node ->
-                                    assertThat(cluster.status(node).findings()).hasSize(1).isEqualTo(cluster.status().findings()));
+                            .allSatisfy(node -> assertThat(cluster.status(node).findings())
+                                    .hasSize(1)
+                                    .isEqualTo(cluster.status().findings()));
                 })
                 .after(Duration.ofSeconds(90), cluster -> {
                     assertThat(cluster.status().phase()).isEqualTo("suspended");

@@ -51,7 +51,8 @@ class ClusterProgramsTest {
                 })
                 .then(cluster -> {
                     assertThat(cluster.status().workers()).containsExactly("n0", "n1");
-                    assertThat(cluster.notices()).contains(JobProblem.PROGRAM_DIFFERS.id(), "n2", "operator 1 is source \"other\"");
+                    assertThat(cluster.notices())
+                            .contains(JobProblem.PROGRAM_DIFFERS.id(), "n2", "operator 1 is source \"other\"");
                     cluster.send(new JobControl.Rescale(3));
                     files.append("in", "a");
                 })
@@ -106,7 +107,10 @@ class ClusterProgramsTest {
                     var status = cluster.status("n0");
                     assertThat(status.phase()).isEqualTo("starting");
                     assertThat(status.generation()).isZero();
-                    assertThat(status.findings()).singleElement().asString().contains(JobProblem.JOB_STATE_UNKNOWN.id());
+                    assertThat(status.findings())
+                            .singleElement()
+                            .asString()
+                            .contains(JobProblem.JOB_STATE_UNKNOWN.id());
                     cluster.restart("n1", withKeyGroups(8));
                 })
                 .then(cluster -> assertThat(cluster.status("n0").phase()).isEqualTo("running"))

@@ -103,8 +103,7 @@ class ClusterSnapshotsTest {
             Files.createDirectory(folder.resolve("n" + i));
         }
         try (var host = start(id -> ClusterJob.Settings.workers(3).snapshotsIn(folder.resolve(id)))) {
-            var status =
-                    await(host.client(JobControl.class), now -> areSnapshotsFailing(now));
+            var status = await(host.client(JobControl.class), now -> areSnapshotsFailing(now));
             assertThat(status.snapshot()).isNull();
         }
     }

@@ -23,8 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ClusterSuspensionTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
 
-    private final Job job = Job.named("copy", flow -> flow.source("in", new IdleSource())
-            .sink("out", context -> new Committing(context.worker())));
+    private final Job job = Job.named(
+            "copy",
+            flow -> flow.source("in", new IdleSource()).sink("out", context -> new Committing(context.worker())));
     private final List<Answered> answers = new ArrayList<>();
     private int requests;
     private String leader = "";
@@ -86,12 +87,18 @@ class ClusterSuspensionTest {
 
     private void assertFailed(ProblemCode code, String detail) {
         var answered = answers.removeFirst();
-        assertThat(answered.answer()).isInstanceOf(Answer.Failed.class).asString().contains(detail);
+        assertThat(answered.answer())
+                .isInstanceOf(Answer.Failed.class)
+                .asString()
+                .contains(detail);
         assertThat(answered.problem()).contains(code.id());
     }
 
     private void assertConfirmed() {
-        assertThat(answers.removeFirst().answer()).isInstanceOf(Answer.Done.class).asString().doesNotContain(NODES);
+        assertThat(answers.removeFirst().answer())
+                .isInstanceOf(Answer.Done.class)
+                .asString()
+                .doesNotContain(NODES);
     }
 
     @Test
@@ -160,7 +167,10 @@ class ClusterSuspensionTest {
                     suspend(cluster);
                 })
                 .then(cluster -> {
-                    assertThat(answers.removeFirst().answer()).isInstanceOf(Answer.Done.class).asString().contains(slow);
+                    assertThat(answers.removeFirst().answer())
+                            .isInstanceOf(Answer.Done.class)
+                            .asString()
+                            .contains(slow);
                     isHanging = false;
                     cluster.send(asked, new JobControl.ResumeJob());
                 })

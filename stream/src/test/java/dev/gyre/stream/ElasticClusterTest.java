@@ -244,7 +244,10 @@ class ElasticClusterTest {
                     assertThat(status.quorum()).isFalse();
                     assertThat(status.phase()).isEqualTo("starting");
                     assertThat(status.alive()).containsExactly("n0");
-                    assertThat(status.findings()).singleElement().asString().contains(JobProblem.JOB_LEADER_UNREACHABLE.id());
+                    assertThat(status.findings())
+                            .singleElement()
+                            .asString()
+                            .contains(JobProblem.JOB_LEADER_UNREACHABLE.id());
                 })
                 .play();
     }

@@ -41,14 +41,17 @@ class FailedShareTest {
     @Test
     void statusSaysThatNearlyAllRecordsFail() throws InterruptedException {
         assertThat(notices(job(false, number -> number % 50 != 0)))
-                .anyMatch(notice -> notice.is(OperatorProblem.MOST_RECORDS_FAILING) && notice.text().contains("980"));
+                .anyMatch(notice -> notice.is(OperatorProblem.MOST_RECORDS_FAILING)
+                        && notice.text().contains("980"));
     }
 
     @Test
     void earlyBadRecordsAndAShareBelowTheLimitDoNotStopTheJob() throws InterruptedException {
         assertThat(notices(job(true, number -> number < 10 || number % 3 == 0)))
                 .singleElement()
-                .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().contains("1006");
+                .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code)
+                .asString()
+                .contains("1006");
     }
 
     @Test

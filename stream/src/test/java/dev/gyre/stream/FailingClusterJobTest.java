@@ -64,7 +64,8 @@ class FailingClusterJobTest {
                     .singleElement()
                     .asString()
                     .contains(
-                            JobProblem.JOB_FAILED.id(), "\"map\" has failed 2 times",
+                            JobProblem.JOB_FAILED.id(),
+                            "\"map\" has failed 2 times",
                             "at record \"three\"",
                             "NumberFormatException",
                             "resume the job");

@@ -106,8 +106,11 @@ class FailingInTimeTest {
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
             running.await();
             assertThat(running.fetchStatus().join().orThrow().findings())
-                                    .singleElement()
-                                    .returns(OperatorProblem.FAILED_RECORDS_DIVERTED.id(), Problem::code).asString().startsWith("2 ").contains("\"map\"");
+                    .singleElement()
+                    .returns(OperatorProblem.FAILED_RECORDS_DIVERTED.id(), Problem::code)
+                    .asString()
+                    .startsWith("2 ")
+                    .contains("\"map\"");
         }
         assertThat(sum).hasValue(7);
         assertThat(failed).hasValue(2);

@@ -181,7 +181,10 @@ final class JobRun {
         run.nodeIds()
                 .forEach(node -> client.call(node, new JobMessage.Asked(new Request.Status("s" + node)), POLL_INTERVAL)
                         .whenDone(outcome -> {
-                            if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing, var problem))
+                            if (outcome
+                                            instanceof
+                                            Outcome.Ok<JobMessage>(
+                                                    JobMessage.Answered(Answer.Standing standing, var problem))
                                     && standing.phase() == JobPhase.COMPLETE
                                     && complete.add(node)
                                     && complete.size() == run.nodeIds().size()) {

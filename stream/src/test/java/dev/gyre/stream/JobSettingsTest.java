@@ -31,7 +31,8 @@ class JobSettingsTest {
     private Path folder = Path.of("");
 
     private final List<Long> output = new CopyOnWriteArrayList<>();
-    private final Job job = Job.named("copy", flow -> flow.source("numbers", Sources.range(0, 3)).sink("output", Sinks.collecting(output)));
+    private final Job job = Job.named(
+            "copy", flow -> flow.source("numbers", Sources.range(0, 3)).sink("output", Sinks.collecting(output)));
 
     private void run(JobSettings settings, String... arguments) throws InterruptedException {
         try (var running = LocalJob.start(job, settings, arguments)) {
@@ -50,7 +51,8 @@ class JobSettingsTest {
     @Test
     void releasedSettingsStillStartAfresh() throws InterruptedException {
         for (int i = 0; i < 2; i++) {
-            try (var running = LocalJob.start(job.snapshotsIn(SnapshotLocation.of(folder)), LocalJob.Settings.workers(1))) {
+            try (var running =
+                    LocalJob.start(job.snapshotsIn(SnapshotLocation.of(folder)), LocalJob.Settings.workers(1))) {
                 running.await();
             }
         }
@@ -70,11 +72,17 @@ class JobSettingsTest {
 
     @Test
     void addedDataFolderIsRefusedUntilTheLogHasMoved(@TempDir Path data) throws InterruptedException, IOException {
-        var log = SnapshotLocation.of(folder).ofJob(job.name()).folder().orElseThrow().resolve("nodes");
+        var log = SnapshotLocation.of(folder)
+                .ofJob(job.name())
+                .folder()
+                .orElseThrow()
+                .resolve("nodes");
         var both = ONE.withSnapshots(folder).withDataDir(data);
         run(ONE.withSnapshots(folder));
 
-        assertThatIllegalArgumentException().isThrownBy(() -> run(both)).withMessageContaining("Move that to " + data.resolve("nodes"));
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> run(both))
+                .withMessageContaining("Move that to " + data.resolve("nodes"));
         Files.move(log, data.resolve("nodes"));
         run(both);
 
@@ -85,25 +93,33 @@ class JobSettingsTest {
     void snapshotsWithoutTheirDataFolderAreRefused(@TempDir Path data) throws InterruptedException {
         run(ONE.withSnapshots(folder).withDataDir(data));
 
-        assertThatIllegalArgumentException().isThrownBy(() -> run(ONE.withSnapshots(folder))).withMessageContaining("no control log");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> run(ONE.withSnapshots(folder)))
+                .withMessageContaining("no control log");
     }
 
     @Test
     void missingSnapshotFolderIsRefusedAndNotCreated() {
         var unmounted = folder.resolve("unmounted");
 
-        assertThatIllegalArgumentException().isThrownBy(() -> run(ONE.withSnapshots(unmounted))).withMessageContaining(unmounted.toString());
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> run(ONE.withSnapshots(unmounted)))
+                .withMessageContaining(unmounted.toString());
         assertThat(unmounted).doesNotExist();
     }
 
     @Test
     void programWithFlagsOfItsOwnPassesOnThoseOfTheJob() throws InterruptedException {
-        String[] arguments = {"--job-workers", "2", "--job-max-workers=3", "--job-state=own", "--service-flags=job-state", "input"};
+        String[] arguments = {
+            "--job-workers", "2", "--job-max-workers=3", "--job-state=own", "--service-flags=job-state", "input"
+        };
 
-        var operands = Flags.read(flags -> {
-            JobSettings.declareFlags(flags);
-            return flags.operands();
-        }, arguments);
+        var operands = Flags.read(
+                flags -> {
+                    JobSettings.declareFlags(flags);
+                    return flags.operands();
+                },
+                arguments);
 
         assertThat(operands).containsExactly("input");
         try (var running = LocalJob.start(job, ONE, arguments)) {
@@ -126,13 +142,17 @@ class JobSettingsTest {
         "--job-snapshot data, did you mean --job-snapshots?"
     })
     void wrongSettingIsRefusedWithItsOrigin(String line, String message) {
-        assertThatIllegalArgumentException().isThrownBy(() -> run(ONE, line.split(" ", -1))).withMessageContaining(message).withMessageNotContaining("key:secret");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> run(ONE, line.split(" ", -1)))
+                .withMessageContaining(message)
+                .withMessageNotContaining("key:secret");
     }
 
     @ParameterizedTest
     @CsvSource({"true, 4", "false, 1"})
     void variablesDoNotOverrideTheReleasedSettingsOfAnEmbeddedJob(boolean readsVariables, int workers) {
-        var config = new Configuration(Configuration.Kind.NODE, List.of("--job-version=v2"), Map.of("GYRE_WORKERS", "4"), Set.of());
+        var config = new Configuration(
+                Configuration.Kind.NODE, List.of("--job-version=v2"), Map.of("GYRE_WORKERS", "4"), Set.of());
 
         var settings = new JobOverrides(config.newValues(), readsVariables).forCluster(ONE).fields;
 

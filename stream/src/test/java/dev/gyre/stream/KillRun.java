@@ -292,7 +292,8 @@ final class KillRun implements Scenario<JobMessage> {
                             .whenDone(outcome -> {
                                 if (outcome
                                                 instanceof
-                                                Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing, var problem))
+                                                Outcome.Ok<JobMessage>(
+                                                        JobMessage.Answered(Answer.Standing standing, var problem))
                                         && standing.phase() == JobPhase.COMPLETE) {
                                     complete.add(node);
                                 }

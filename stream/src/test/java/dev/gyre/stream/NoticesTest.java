@@ -55,7 +55,9 @@ class NoticesTest {
         assertThat(out).containsExactly("1", "3");
         assertThat(notices)
                 .singleElement()
-                .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().contains("2 records of \"map\" failed and were skipped, most recently \"y\\n"
+                .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code)
+                .asString()
+                .contains("2 records of \"map\" failed and were skipped, most recently \"y\\n"
                         + "z\", java.lang.NumberFormatException");
     }
 
@@ -108,7 +110,9 @@ class NoticesTest {
                 .sink("out", Sinks.forEach(window -> out.add("" + window.value()))));
         assertThat(notices)
                 .singleElement()
-                .returns(OperatorProblem.LATE_RECORDS_DROPPED.id(), Problem::code).asString().contains(
+                .returns(OperatorProblem.LATE_RECORDS_DROPPED.id(), Problem::code)
+                .asString()
+                .contains(
                         "2 records of \"count\" were late and were dropped, most recently one with timestamp 2026-01-01T00:00:03Z");
     }
 
@@ -120,7 +124,9 @@ class NoticesTest {
                 .discard();
         assertThat(run(wrong))
                 .singleElement()
-                .returns(OperatorProblem.TIMESTAMP_UNIT_SUSPECT.id(), Problem::code).asString().contains(
+                .returns(OperatorProblem.TIMESTAMP_UNIT_SUSPECT.id(), Problem::code)
+                .asString()
+                .contains(
                         "\"clicks\" assigns timestamps near 1970-01-01",
                         "milliseconds were taken for nanoseconds",
                         "assignMillis");
@@ -216,7 +222,9 @@ class NoticesTest {
             var notices = Awaitility.await().until(() -> notices(running), all -> !all.isEmpty());
             assertThat(notices)
                     .singleElement()
-                    .returns(OperatorProblem.WATERMARK_WAITING.id(), Problem::code).asString().contains("event time waits at 2026-01-01T00:00:00Z for partition \"quiet\" of \"in\"");
+                    .returns(OperatorProblem.WATERMARK_WAITING.id(), Problem::code)
+                    .asString()
+                    .contains("event time waits at 2026-01-01T00:00:00Z for partition \"quiet\" of \"in\"");
             Awaitility.await().until(() -> !waits(logged).isEmpty());
             assertThat(notices(running)).isNotEmpty();
             assertThat(waits(logged)).hasSize(1);

@@ -166,7 +166,12 @@ class OnErrorTest {
                                     one -> out.add(one.key() + " " + one.value().value()))));
             assertThat(out).containsExactlyInAnyOrder("0 2", "1 4");
             assertThat(bad).containsExactly("1 13", "1 13");
-            assertThat(notices).singleElement().returns(OperatorProblem.FAILED_RECORDS_DIVERTED.id(), Problem::code).asString().startsWith("2 ").contains("\"sum\"");
+            assertThat(notices)
+                    .singleElement()
+                    .returns(OperatorProblem.FAILED_RECORDS_DIVERTED.id(), Problem::code)
+                    .asString()
+                    .startsWith("2 ")
+                    .contains("\"sum\"");
         }
     }
 
@@ -196,8 +201,16 @@ class OnErrorTest {
         assertThat(bad).containsExactly("13=10");
         assertThat(notices)
                 .hasSize(2)
-                .anySatisfy(found -> assertThat(found).returns(OperatorProblem.FAILED_RECORDS_DIVERTED.id(), Problem::code).asString().startsWith("1 ").contains("\"near\""))
-                .anySatisfy(found -> assertThat(found).returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().startsWith("1 ").contains("\"same day\""));
+                .anySatisfy(found -> assertThat(found)
+                        .returns(OperatorProblem.FAILED_RECORDS_DIVERTED.id(), Problem::code)
+                        .asString()
+                        .startsWith("1 ")
+                        .contains("\"near\""))
+                .anySatisfy(found -> assertThat(found)
+                        .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code)
+                        .asString()
+                        .startsWith("1 ")
+                        .contains("\"same day\""));
     }
 
     private static long sum(long one, long other) {
@@ -214,7 +227,12 @@ class OnErrorTest {
         var notices =
                 run(flow -> flow.source("in", Sources.of(1L, 13L, 2L)).onError().sink("out", Sinks.forEach(some)));
         assertThat(out).containsExactly("1", "2");
-        assertThat(notices).singleElement().returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().startsWith("1 ").contains("\"out\"");
+        assertThat(notices)
+                .singleElement()
+                .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code)
+                .asString()
+                .startsWith("1 ")
+                .contains("\"out\"");
         out.clear();
         run(flow -> flow.source("in", Sources.of(1L, 13L, 2L))
                 .keyBy("number", value -> value)

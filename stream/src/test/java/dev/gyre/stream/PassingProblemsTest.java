@@ -38,9 +38,13 @@ class PassingProblemsTest {
 
     private static void awaitCodes(LocalJob running, String... codes) {
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-            assertThat(running.fetchStatus().join().orThrow().findings()).map(Problem::code).containsExactly(codes);
+            assertThat(running.fetchStatus().join().orThrow().findings())
+                    .map(Problem::code)
+                    .containsExactly(codes);
             var metrics = JobRoutes.serve(JobRoute.get("/metrics"), (name, any) -> new Outcome.Ok<>(running.mounted()));
-            assertThat(Pattern.compile("gyre_job_problem\\{.*code=\"(.*?)\"").matcher(metrics.join().body()).results())
+            assertThat(Pattern.compile("gyre_job_problem\\{.*code=\"(.*?)\"")
+                            .matcher(metrics.join().body())
+                            .results())
                     .map(match -> match.group(1))
                     .containsExactly(codes);
         });
@@ -142,7 +146,8 @@ class PassingProblemsTest {
                         Files.delete(files.folder(node).resolve("only-at-" + node));
                     }
                 })
-                .then(cluster -> assertThat(ClusterScript.NODES).flatMap(cluster::codes).doesNotContain(code))
+                .then(cluster ->
+                        assertThat(ClusterScript.NODES).flatMap(cluster::codes).doesNotContain(code))
                 .play();
     }
 }

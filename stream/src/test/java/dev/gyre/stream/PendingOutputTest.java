@@ -157,7 +157,8 @@ class PendingOutputTest {
             }
         };
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
-                node, new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher));
+                node,
+                new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher));
         var length = Duration.ofSeconds(10);
         var inTime = new AtomicLong();
         Simulation.of(JobMessage.class, factory)

@@ -135,7 +135,8 @@ class RollingJobTest {
             }
         };
         ServiceFactory<JobMessage, JobNode.Signal> factory = node -> new JobNode(
-                node, new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher));
+                node,
+                new JobNodeSettings(job.plan(), job.types(), control, timing, false, 1, stores, () -> {}, watcher));
         var length = Duration.ofMinutes(61);
         Simulation.of(JobMessage.class, factory)
                 .nodes(1)

@@ -70,9 +70,9 @@ class SinkEnvironmentTest {
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
             running.await();
             Awaitility.await()
-                    .untilAsserted(
-                            () -> assertThat(running.fetchStatus().join().orThrow().findings())
-                                    .contains(Problem.unclassified("6 records of \"plain\" were left out, as a test")));
+                    .untilAsserted(() -> assertThat(
+                                    running.fetchStatus().join().orThrow().findings())
+                            .contains(Problem.unclassified("6 records of \"plain\" were left out, as a test")));
         }
         assertThat(of("plain").onError()).isEqualTo(OnError.FAIL);
         assertThat(of("skipping").onError()).isEqualTo(OnError.SKIP);

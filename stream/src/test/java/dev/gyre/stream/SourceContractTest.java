@@ -210,7 +210,9 @@ class SourceContractTest {
                     }));
             script.statusOfEachNode(2, status -> {
                 assertThat(onlySource(status)).isEqualTo(SourceStatus.of("in", 2, 2, 3, 0, Lag.ofRecords(4)));
-                assertThat(status.findings()).anyMatch(found -> found.is(OperatorProblem.PARTITION_UNREACHABLE)).extracting(Problem::text)
+                assertThat(status.findings())
+                        .anyMatch(found -> found.is(OperatorProblem.PARTITION_UNREACHABLE))
+                        .extracting(Problem::text)
                         .anyMatch(text -> text.matches("source \"in\": no answer for a-. \\(and 1 more like it\\)"));
             });
             script.at(

@@ -102,12 +102,19 @@ class TableJobsTest {
 
     @Test
     void joinThatDivertsOneInputReportsTheDroppedRecordsOfTheOther() throws InterruptedException {
-        runLate(List.of(1L), List.of(2L, 3L), (left, right) -> left.join(right)
-                .window(TENS)
-                .lateLeftTo(late -> label("late", late))
-                .with("it", Long::sum));
+        runLate(
+                List.of(1L),
+                List.of(2L, 3L),
+                (left, right) -> left.join(right)
+                        .window(TENS)
+                        .lateLeftTo(late -> label("late", late))
+                        .with("it", Long::sum));
         assertThat(output).containsExactly("late 1");
-        assertThat(lastNotices).singleElement().returns(OperatorProblem.LATE_RECORDS_DROPPED.id(), Problem::code).asString().contains("2 records");
+        assertThat(lastNotices)
+                .singleElement()
+                .returns(OperatorProblem.LATE_RECORDS_DROPPED.id(), Problem::code)
+                .asString()
+                .contains("2 records");
     }
 
     @Test
@@ -150,7 +157,11 @@ class TableJobsTest {
             try (var running = LocalJob.start(job, LocalJob.Settings.workers(3))) {
                 running.await();
                 assertThat(running.fetchStatus().join().orThrow().findings())
-                        .anySatisfy(found -> assertThat(found).returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().startsWith("100 ").contains("\"rows\""));
+                        .anySatisfy(found -> assertThat(found)
+                                .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code)
+                                .asString()
+                                .startsWith("100 ")
+                                .contains("\"rows\""));
             }
         }
     }

@@ -103,7 +103,10 @@ class WindowResultsTest {
         });
 
         assertThat(output).containsExactly(2L, 3L, 1L, 1L);
-        assertThat(notices).filteredOn(found -> found.text().contains("\"counts\"")).extracting(Problem::code).contains(OperatorProblem.LATE_RECORDS_DROPPED.id(), OperatorProblem.WINDOW_COUNTS_UPDATES.id());
+        assertThat(notices)
+                .filteredOn(found -> found.text().contains("\"counts\""))
+                .extracting(Problem::code)
+                .contains(OperatorProblem.LATE_RECORDS_DROPPED.id(), OperatorProblem.WINDOW_COUNTS_UPDATES.id());
     }
 
     @Test

@@ -24,7 +24,8 @@ final class FinishedSubtasks {
     private final String subtask;
 
     /** Keeps the state of each subtask that is not running. A commit is never forgotten. */
-    private static final class States implements AggregateFunction<Map<String, String>, Map<String, String>, Map<String, String>> {
+    private static final class States
+            implements AggregateFunction<Map<String, String>, Map<String, String>, Map<String, String>> {
         @Serial
         private static final long serialVersionUID = 1L;
 
@@ -35,7 +36,8 @@ final class FinishedSubtasks {
 
         @Override
         public Map<String, String> add(Map<String, String> reports, Map<String, String> states) {
-            reports.forEach((name, state) -> states.merge(name, state, (old, next) -> old.equals(COMMITTED) ? old : next));
+            reports.forEach(
+                    (name, state) -> states.merge(name, state, (old, next) -> old.equals(COMMITTED) ? old : next));
             states.values().removeIf(RUNNING::equals);
             return states;
         }

@@ -134,9 +134,10 @@ final class ManifestState {
     private static Finding stranded(String name, String uid, String storedUid) {
         return Finding.refusal(
                 name,
-                OperatorProblem.STATE_IN_OTHER_FLINK_OPERATOR.problem("runs in the Flink operator \"" + uid + "\", but the checkpoint has its state in \"" + storedUid
-                        + "\", and Flink cannot move state between operators: restore the source, key or join that"
-                        + " precedes it, with its name, or start with an empty state under a new name and discard the old"
-                        + " state with flow.dropState(\"" + name + "\")"));
+                OperatorProblem.STATE_IN_OTHER_FLINK_OPERATOR.problem(
+                        "runs in the Flink operator \"" + uid + "\", but the checkpoint has its state in \"" + storedUid
+                                + "\", and Flink cannot move state between operators: restore the source, key or join that"
+                                + " precedes it, with its name, or start with an empty state under a new name and discard the old"
+                                + " state with flow.dropState(\"" + name + "\")"));
     }
 }

@@ -53,8 +53,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     /** How many checks in a row must find a source stuck. The news that a sink has room again takes a moment to reach it. */
     private static final int STUCK_CHECKS = 3;
 
-    private static final String ENABLE_LAST_CHECKPOINT =
-            "enable checkpointing, with " + CheckpointingOptions.ENABLE_CHECKPOINTS_AFTER_TASKS_FINISH.key() + " set to true";
+    private static final String ENABLE_LAST_CHECKPOINT = "enable checkpointing, with "
+            + CheckpointingOptions.ENABLE_CHECKPOINTS_AFTER_TASKS_FINISH.key() + " set to true";
 
     private final JobStage jobStage;
     private final Job job;
@@ -115,7 +115,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
                 job.name(),
                 "subtask " + task.getTaskInfo().getIndexOfThisSubtask() + " of stage " + stage.index(),
                 Thread::startVirtualThread);
-        finishedSubtasks = new FinishedSubtasks(jobManager, stage.uid() + "/" + task.getTaskInfo().getIndexOfThisSubtask());
+        finishedSubtasks = new FinishedSubtasks(
+                jobManager, stage.uid() + "/" + task.getTaskInfo().getIndexOfThisSubtask());
         warnings = new WarningLog(job.name());
         stage.edges().forEach(edge -> outputs.put(edge.number(), stage.sideOutput(edge.number())));
     }
@@ -204,7 +205,9 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
 
     /** Fails the job if this stage's source waits for a checkpoint that Flink will never take. */
     private void refuseEndlessPause() throws IOException {
-        boolean isPaused = !isFinished && (fullSinks.isAnyFull() || stage().sinkWith(PendingOutput.FULL).isPresent());
+        boolean isPaused = !isFinished
+                && (fullSinks.isAnyFull()
+                        || stage().sinkWith(PendingOutput.FULL).isPresent());
         stuckChecks = isPaused && !isCheckpointPending && finishedSubtasks.isAnyFinished() ? stuckChecks + 1 : 0;
         if (stuckChecks >= STUCK_CHECKS) {
             throw refusal(OperatorProblem.CHECKPOINTS_ENDED.problem(
@@ -347,7 +350,8 @@ abstract class StageOperator<S extends HostedStage> extends AbstractStreamOperat
     /** Logs the stage's warnings, and notices sinks that have failed in the background. */
     private void monitor() {
         boolean unused = stage().haveSinksCommitted();
-        var current = new ArrayList<>(stage().findings().stream().map(Problem::toString).toList());
+        var current = new ArrayList<>(
+                stage().findings().stream().map(Problem::toString).toList());
         current.addAll(sampleSource());
         stage().sinkWith(PendingOutput.FULL)
                 .ifPresent(sink -> current.add("sink \"" + sink + "\" is full, and the job reads nothing until the next"

@@ -378,7 +378,8 @@ class FlinkConnectorsTest {
 
     private static StreamExecutionEnvironment withoutFinalCheckpoint() {
         var environment = FlinkCluster.environment(1);
-        environment.configure(new Configuration().set(CheckpointingOptions.ENABLE_CHECKPOINTS_AFTER_TASKS_FINISH, false));
+        environment.configure(
+                new Configuration().set(CheckpointingOptions.ENABLE_CHECKPOINTS_AFTER_TASKS_FINISH, false));
         return environment;
     }
 
@@ -388,7 +389,10 @@ class FlinkConnectorsTest {
         var job = start(
                 withoutFinalCheckpoint(),
                 () -> flood("keyed", true),
-                () -> Job.named("ending", flow -> flow.source("few", new GatedSource<>("ending", "few", 1, n -> n)).discard()));
+                () -> Job.named(
+                        "ending",
+                        flow -> flow.source("few", new GatedSource<>("ending", "few", 1, n -> n))
+                                .discard()));
         awaitEvents("keyed is paused");
         flink.checkpoint(job);
         awaitEvents("keyed is full again");
@@ -427,15 +431,18 @@ class FlinkConnectorsTest {
 
     @Test
     void subtaskThatHasCommittedWithoutACheckpointIsNotRunAgain() throws Exception {
-        var job = start(withoutCheckpoints(), () -> Job.named("twice", flow -> {
-            var numbers = flow.source("numbers", Sources.range(0, 3));
-            numbers.sink("first", context -> new Committing(true));
-            numbers.keyBy("all", number -> "all").values().sink("second", context -> new Committing(false));
-        }));
+        var job = start(
+                withoutCheckpoints(),
+                () -> Job.named("twice", flow -> {
+                    var numbers = flow.source("numbers", Sources.range(0, 3));
+                    numbers.sink("first", context -> new Committing(true));
+                    numbers.keyBy("all", number -> "all").values().sink("second", context -> new Committing(false));
+                }));
         FlinkCluster.until(() -> flink.cluster().getJobStatus(job).join().isGloballyTerminalState());
 
         assertThat(EVENTS).containsOnlyOnce("commit", "failure");
-        assertThatThrownBy(() -> flink.awaitEnd(job)).hasStackTraceContaining(OperatorProblem.RESTART_REPEATS_OUTPUT.id());
+        assertThatThrownBy(() -> flink.awaitEnd(job))
+                .hasStackTraceContaining(OperatorProblem.RESTART_REPEATS_OUTPUT.id());
     }
 
     /** A writer that always has some output for the next checkpoint. */

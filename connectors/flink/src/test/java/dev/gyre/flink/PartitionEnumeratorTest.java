@@ -181,7 +181,9 @@ class PartitionEnumeratorTest {
     @Test
     void sourceIsListedOnlyWhenItCanAnswerAndItsWarningsAreLogged() {
         when(source.canListPartitions()).thenReturn(false, true);
-        when(source.sourceFindings()).thenReturn(List.of(OperatorProblem.PARTITION_LISTING_FAILED.problem("no answer"))).thenReturn(List.of());
+        when(source.sourceFindings())
+                .thenReturn(List.of(OperatorProblem.PARTITION_LISTING_FAILED.problem("no answer")))
+                .thenReturn(List.of());
 
         started(PartitionEnumeratorState.NONE);
 

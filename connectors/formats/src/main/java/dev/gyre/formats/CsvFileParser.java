@@ -155,7 +155,8 @@ final class CsvFileParser<T> implements FileFormat.Parser<T> {
      */
     private boolean isBlankRecord(RowBinder<T> rows, List<String> cells, String row) {
         long quotedCells = row.chars().filter(c -> c == '"').count() / 2;
-        return (quotedCells == 1 || (quotedCells > 1 && !cells.stream().allMatch(String::isEmpty))) && rows.isRecord(cells);
+        return (quotedCells == 1 || (quotedCells > 1 && !cells.stream().allMatch(String::isEmpty)))
+                && rows.isRecord(cells);
     }
 
     /**

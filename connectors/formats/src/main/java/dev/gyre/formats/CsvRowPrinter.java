@@ -88,7 +88,8 @@ final class CsvRowPrinter<T> {
             generator.writeStartArray();
             boolean isBlank = CsvDialect.areBlank(Arrays.asList(cells)); // without a quote, a reader would skip the row
             for (int i = 0; i < cells.length; i++) {
-                generator.configure(CsvGenerator.Feature.ALWAYS_QUOTE_STRINGS, needsQuotes(cells[i]) || (isBlank && i == 0));
+                generator.configure(
+                        CsvGenerator.Feature.ALWAYS_QUOTE_STRINGS, needsQuotes(cells[i]) || (isBlank && i == 0));
                 generator.writeString(cells[i]);
             }
             generator.writeEndArray();

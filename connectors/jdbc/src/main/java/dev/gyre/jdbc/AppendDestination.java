@@ -149,7 +149,8 @@ final class AppendDestination implements Destination<Row> {
         long mark = mark(batch);
         if (mark == 0 && isFromOtherDatabase(batch)) {
             var problem = OperatorProblem.COMMIT_MARKS_MISSING.problem("has " + batch.records() + " rows for "
-                    + batch.target() + " in its snapshot, but this database lacks the job's marks in gyre_commits. If the"
+                    + batch.target()
+                    + " in its snapshot, but this database lacks the job's marks in gyre_commits. If the"
                     + " table was copied from another database, check it for duplicates of these rows");
             log.warn("\"{}\" {}", sink, problem);
         }

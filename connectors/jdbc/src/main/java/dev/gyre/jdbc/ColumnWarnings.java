@@ -42,7 +42,8 @@ final class ColumnWarnings {
             OrderColumn column, OptionalLong tableId, OptionalLong maximum, OptionalLong greatest, Cursor reached) {
         var position = reached.equals(scan.start) ? OptionalLong.empty() : reached.through();
         if (position.isPresent() && lasting.isEmpty()) {
-            lasting = event(column, tableId, maximum.orElse(Long.MIN_VALUE), position.getAsLong()).map(OperatorProblem.TABLE_REFILLED::problem);
+            lasting = event(column, tableId, maximum.orElse(Long.MIN_VALUE), position.getAsLong())
+                    .map(OperatorProblem.TABLE_REFILLED::problem);
         }
         lastTableId = tableId;
         lastMaximum = maximum.orElse(Long.MIN_VALUE);
@@ -51,8 +52,9 @@ final class ColumnWarnings {
         lasting.ifPresent(warnings::add);
         if (hasNulls) {
             warnings.add(
-                    OperatorProblem.ORDER_COLUMN_NULL.problem(scan.relation + " has rows whose column \"" + scan.column
-                            + "\" is null, which are not read. Use another column, or give them a value with JdbcSource.ofQuery and COALESCE"));
+                    OperatorProblem.ORDER_COLUMN_NULL.problem(
+                            scan.relation + " has rows whose column \"" + scan.column
+                                    + "\" is null, which are not read. Use another column, or give them a value with JdbcSource.ofQuery and COALESCE"));
         }
         if (maximum.isPresent()) {
             condition(column, maximum.getAsLong(), greatest.orElse(Long.MIN_VALUE), position.orElse(Long.MIN_VALUE))
@@ -78,21 +80,24 @@ final class ColumnWarnings {
         long usual = scan.greatestPlausible(type, now.plus(USUAL_SKEW));
         long farthest = Math.max(position, greatest);
         if (position > maximum) {
-            return Optional.of(OperatorProblem.POSITION_BEYOND_TABLE.problem(scan.relation + " has been read up to " + column.show(position) + ", but its greatest"
-                    + " value is " + type.format(maximum)
-                    + ". New rows up to that position are skipped. That is harmless"
-                    + " if the newest rows were deleted. If the table was refilled or a value corrected, "
-                    + START_AGAIN));
+            return Optional.of(OperatorProblem.POSITION_BEYOND_TABLE.problem(
+                    scan.relation + " has been read up to " + column.show(position) + ", but its greatest"
+                            + " value is " + type.format(maximum)
+                            + ". New rows up to that position are skipped. That is harmless"
+                            + " if the newest rows were deleted. If the table was refilled or a value corrected, "
+                            + START_AGAIN));
         } else if (farthest > usual) {
-            return Optional.of(OperatorProblem.POSITION_TOO_FAR_AHEAD.problem(scan.relation + " is read up to " + column.show(farthest) + ", so rows that are added"
-                    + " with lower values are skipped, also by a later run. To read them, correct that row, "
-                    + START_AGAIN));
+            return Optional.of(OperatorProblem.POSITION_TOO_FAR_AHEAD.problem(
+                    scan.relation + " is read up to " + column.show(farthest) + ", so rows that are added"
+                            + " with lower values are skipped, also by a later run. To read them, correct that row, "
+                            + START_AGAIN));
         } else if (maximum > usual) {
-            return Optional.of(OperatorProblem.ROW_AHEAD_OF_CLOCK.problem(scan.relation + " has a row with " + column.show(maximum) + ", which is ahead of the"
-                    + " clock. Such rows are not read before their time. Correct the row, or raise maxAhead"));
+            return Optional.of(OperatorProblem.ROW_AHEAD_OF_CLOCK.problem(
+                    scan.relation + " has a row with " + column.show(maximum) + ", which is ahead of the"
+                            + " clock. Such rows are not read before their time. Correct the row, or raise maxAhead"));
         } else if (type == ColumnType.DATE && scan.following.isEmpty() && type.reusedForNanos(greatest, now) > 0) {
-            return Optional.of(
-                    OperatorProblem.DATE_STILL_OPEN.problem(scan.relation + " is read up to " + column.show(greatest) + ", and a later run skips rows"
+            return Optional.of(OperatorProblem.DATE_STILL_OPEN.problem(
+                    scan.relation + " is read up to " + column.show(greatest) + ", and a later run skips rows"
                             + " that are still added with this date. Use a finer column, or select only past days with"
                             + " JdbcSource.ofQuery"));
         }

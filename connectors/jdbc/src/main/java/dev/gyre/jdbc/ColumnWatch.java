@@ -76,7 +76,8 @@ final class ColumnWatch {
     /** Returns the current warnings, on any thread. */
     List<Problem> warnings() {
         var all = new ArrayList<>(latest.map(Sample::warnings).orElse(List.of()));
-        writers.warning().ifPresent(text -> all.add(OperatorProblem.SOURCE_AWAITS_TRANSACTIONS.problem(scan.relation + text)));
+        writers.warning()
+                .ifPresent(text -> all.add(OperatorProblem.SOURCE_AWAITS_TRANSACTIONS.problem(scan.relation + text)));
         return all;
     }
 
@@ -139,13 +140,18 @@ final class ColumnWatch {
         var found = new ArrayList<>(warnings.after(column, tableId, maximum, greatest, reached));
         if (column.type() == ColumnType.NUMBER && checksSequence && tableId.isPresent()) {
             checkSequence(connection, tableId.getAsLong(), column).ifPresent(found::add);
-        } else if (column.type() == ColumnType.LOCAL_TIME && !reached.equals(scan.start) && reached.through().isPresent()) {
-            repeatedHour.check(connection, column, reached.through().getAsLong(), System.nanoTime()).ifPresent(found::add);
+        } else if (column.type() == ColumnType.LOCAL_TIME
+                && !reached.equals(scan.start)
+                && reached.through().isPresent()) {
+            repeatedHour
+                    .check(connection, column, reached.through().getAsLong(), System.nanoTime())
+                    .ifPresent(found::add);
         }
         return new Sample(Optional.of(column), tableId, greatest, List.copyOf(found));
     }
 
-    private Optional<Problem> checkSequence(Connection connection, long tableId, OrderColumn column) throws SQLException {
+    private Optional<Problem> checkSequence(Connection connection, long tableId, OrderColumn column)
+            throws SQLException {
         if (System.nanoTime() - sequenceDueNanos >= 0) {
             sequenceWarning = SequenceCache.check(connection, tableId, column);
             sequenceDueNanos = System.nanoTime() + SEQUENCE_POLL.toNanos();

@@ -312,7 +312,8 @@ public final class JdbcSink<T> implements Sink<T> {
         var output = new TableOutput(
                 mapper.layout(), deadLetters.map(name -> new DeadLetterTable(table().beside(name), sink)));
         if (isAppending() || mapper.isOfChanges()) {
-            var destination = new AppendDestination(sink, database, output, !context.prepared().isEmpty());
+            var destination = new AppendDestination(
+                    sink, database, output, !context.prepared().isEmpty());
             return WriteAheadWriter.open(context, environment, options, new SerializedRows<>(mapper), destination);
         }
         if (!context.prepared().isEmpty()) {

@@ -40,7 +40,8 @@ final class RepeatedHour {
     }
 
     /** Counts if that is due, and returns a warning if rows have ever been found skipped. */
-    Optional<Problem> check(Connection connection, OrderColumn column, long reached, long nowNanos) throws SQLException {
+    Optional<Problem> check(Connection connection, OrderColumn column, long reached, long nowNanos)
+            throws SQLException {
         if (reached != position) {
             position = reached;
             movedNanos = nowNanos;
@@ -64,6 +65,9 @@ final class RepeatedHour {
 
     private boolean isDue(long nowNanos) {
         boolean isFinite = position > Long.MIN_VALUE + HOUR_MICROS && position < Long.MAX_VALUE;
-        return isFinite && warning.isEmpty() && nowNanos - countedNanos >= intervalNanos && countedNanos - movedNanos < HOUR_NANOS;
+        return isFinite
+                && warning.isEmpty()
+                && nowNanos - countedNanos >= intervalNanos
+                && countedNanos - movedNanos < HOUR_NANOS;
     }
 }

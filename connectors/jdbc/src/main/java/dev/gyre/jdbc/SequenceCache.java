@@ -32,7 +32,8 @@ final class SequenceCache {
 
     /** Returns whether a database has the catalogs that {@link #check} reads. */
     static boolean isVisibleIn(Connection connection) throws SQLException {
-        return OpenWriters.areVisibleIn(connection) && connection.getMetaData().getDatabaseMajorVersion() >= FIRST_VERSION;
+        return OpenWriters.areVisibleIn(connection)
+                && connection.getMetaData().getDatabaseMajorVersion() >= FIRST_VERSION;
     }
 
     /** Returns a warning if the column takes its values from a sequence with a cache. */

@@ -116,7 +116,8 @@ class FollowingTest {
             partition.pollUntilCount(3);
             assertThat(partition.values).containsExactly(1L, 2L, 4L);
             assertThat(partition.reader.partitionFindings())
-                    .anyMatch(found -> found.is(OperatorProblem.SEQUENCE_CACHED) && found.text().contains("t_id_seq"));
+                    .anyMatch(found -> found.is(OperatorProblem.SEQUENCE_CACHED)
+                            && found.text().contains("t_id_seq"));
 
             tables.run("ALTER SEQUENCE t_id_seq CACHE 1");
             partition.pollUntil(() -> partition.reader.partitionFindings().isEmpty());
@@ -145,7 +146,11 @@ class FollowingTest {
         try (var kit = SourceKit.of(JdbcSource.of(tables.database(), "t", "id", row -> row.getLong(1))
                 .lag(Duration.ZERO))) {
             assertThat(kit.run()).containsExactly(1L);
-            assertThat(kit.findings()).singleElement().returns(OperatorProblem.ORDER_COLUMN_NULL.id(), Problem::code).asString().contains("\"id\"");
+            assertThat(kit.findings())
+                    .singleElement()
+                    .returns(OperatorProblem.ORDER_COLUMN_NULL.id(), Problem::code)
+                    .asString()
+                    .contains("\"id\"");
         }
     }
 

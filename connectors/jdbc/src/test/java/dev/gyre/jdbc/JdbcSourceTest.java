@@ -110,7 +110,9 @@ class JdbcSourceTest {
         for (int partitions : new int[] {1, 3}) {
             try (var kit = SourceKit.of(source("n").partitions(partitions))) {
                 assertThat(kit.run()).containsExactlyInAnyOrderElementsOf(ids);
-                assertThat(kit.findings()).isNotEmpty().allMatch(found -> found.text().contains("n = " + Long.MAX_VALUE));
+                assertThat(kit.findings())
+                        .isNotEmpty()
+                        .allMatch(found -> found.text().contains("n = " + Long.MAX_VALUE));
             }
         }
     }
@@ -128,7 +130,10 @@ class JdbcSourceTest {
                 assertThat(kit.findings())
                         .satisfiesExactly(
                                 nulls -> assertThat(nulls.code()).isEqualTo(OperatorProblem.ORDER_COLUMN_NULL.id()),
-                                ahead -> assertThat(ahead).returns(OperatorProblem.POSITION_TOO_FAR_AHEAD.id(), Problem::code).asString().contains("at = infinity"));
+                                ahead -> assertThat(ahead)
+                                        .returns(OperatorProblem.POSITION_TOO_FAR_AHEAD.id(), Problem::code)
+                                        .asString()
+                                        .contains("at = infinity"));
             }
             assertThat(readOnce(source("at").partitions(3))).as(type).containsExactlyInAnyOrderElementsOf(range(1, 8));
         }
@@ -335,7 +340,9 @@ class JdbcSourceTest {
                     () -> tables.runUnchecked("DROP TABLE t", "CREATE TABLE t AS SELECT generate_series(1, 3) AS n"));
             assertThat(kit.findings())
                     .singleElement()
-                    .returns(OperatorProblem.TABLE_REFILLED.id(), Problem::code).asString().contains("table t", "n = 1");
+                    .returns(OperatorProblem.TABLE_REFILLED.id(), Problem::code)
+                    .asString()
+                    .contains("table t", "n = 1");
         }
     }
 

@@ -54,7 +54,8 @@ final class OpenPartition<T> implements Output<T>, AutoCloseable {
     }
 
     void pollUntilWarning(OperatorProblem code, String value) {
-        pollUntil(() -> reader.partitionFindings().stream().anyMatch(warning -> warning.is(code) && warning.text().contains(value)));
+        pollUntil(() -> reader.partitionFindings().stream()
+                .anyMatch(warning -> warning.is(code) && warning.text().contains(value)));
     }
 
     @Override

@@ -162,7 +162,9 @@ class SinkDatabasesTest {
                 kit.snapshot();
                 kit.settle();
                 assertThat(tables.rows("SELECT code FROM t")).containsExactly("abc");
-                assertThat(kit.findings()).extracting(Problem::code).containsExactly(OperatorProblem.SQL_MODE_NOT_STRICT.id());
+                assertThat(kit.findings())
+                        .extracting(Problem::code)
+                        .containsExactly(OperatorProblem.SQL_MODE_NOT_STRICT.id());
 
                 session.run("SET sql_mode = 'TRADITIONAL'");
                 kit.write("x");

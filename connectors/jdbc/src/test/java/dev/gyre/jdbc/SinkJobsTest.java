@@ -86,7 +86,11 @@ class SinkJobsTest {
         try (var running = LocalJob.start(lenient, settings)) {
             running.await();
             assertThat(running.fetchStatus().join().orThrow().findings())
-                    .anySatisfy(found -> assertThat(found).returns(OperatorProblem.REFUSED_RECORDS_SKIPPED.id(), Problem::code).asString().startsWith("1 ").contains("\"out\""));
+                    .anySatisfy(found -> assertThat(found)
+                            .returns(OperatorProblem.REFUSED_RECORDS_SKIPPED.id(), Problem::code)
+                            .asString()
+                            .startsWith("1 ")
+                            .contains("\"out\""));
         }
         assertThat(tables.rows("SELECT count(*), count(DISTINCT note) FROM notes"))
                 .containsExactly("19 19");

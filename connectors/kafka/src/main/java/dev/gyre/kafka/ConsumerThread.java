@@ -191,8 +191,9 @@ final class ConsumerThread implements BackgroundThread.Task {
 
     private void noteCommit(@Nullable Exception failure) {
         commitWarning = Optional.ofNullable(failure)
-                .map(cause -> OperatorProblem.OFFSET_COMMIT_FAILED.problem("offsets are not committed to the consumer group, so tools show a wrong lag: "
-                        + KafkaErrors.reason(cause)));
+                .map(cause -> OperatorProblem.OFFSET_COMMIT_FAILED.problem(
+                        "offsets are not committed to the consumer group, so tools show a wrong lag: "
+                                + KafkaErrors.reason(cause)));
     }
 
     /** Assigns the partitions that are wanted. The consumer discards what it has fetched for the others. */

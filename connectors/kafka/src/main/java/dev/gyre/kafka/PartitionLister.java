@@ -126,8 +126,8 @@ final class PartitionLister {
             if (known == null || e.getCause() instanceof Error) {
                 throw failure(e);
             }
-            warnings = List.of(
-                    OperatorProblem.PARTITION_LISTING_FAILED.problem("new partitions are not found, because " + failure(e).getMessage()));
+            warnings = List.of(OperatorProblem.PARTITION_LISTING_FAILED.problem(
+                    "new partitions are not found, because " + failure(e).getMessage()));
         }
         return known;
     }

@@ -227,7 +227,9 @@ final class PartitionMonitor implements BackgroundThread.Task {
         if (isFixed && start.get() == one.feed().outOfRange()) {
             throw new PermanentFailure(name, problem + ". ifGone(…) leads to the same offset: give it another start");
         }
-        one.feed().warn(OperatorProblem.OFFSET_RESET.problem(name + " " + problem + ". It continues at offset " + start.get() + ", as set by ifGone"));
+        one.feed()
+                .warn(OperatorProblem.OFFSET_RESET.problem(
+                        name + " " + problem + ". It continues at offset " + start.get() + ", as set by ifGone"));
         one.feed().startAt(new Position.At(one.topicId(), start.get(), end.get()));
         one.feed().setExists(true);
         onChange.run();

@@ -134,8 +134,8 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
             value = decoder.function().apply(record);
         } catch (TransientFailure e) {
             taken--;
-            outage = Optional.of(
-                    OperatorProblem.DESERIALIZER_WAITING.problem(feed.partition() + " waits at offset " + record.offset() + ", because " + e.getMessage()));
+            outage = Optional.of(OperatorProblem.DESERIALIZER_WAITING.problem(
+                    feed.partition() + " waits at offset " + record.offset() + ", because " + e.getMessage()));
             return false;
         } catch (Exception e) {
             reject(record, e, out);
@@ -207,9 +207,10 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
             all.add(OperatorProblem.PARTITION_GONE.problem(feed.partition()
                     + " does not exist. If its topic was deleted on purpose, take it out of the source"));
         } else if (feed.silentNanos() > OVERDUE_NANOS) {
-            all.add(OperatorProblem.PARTITION_UNREACHABLE.problem("the leader of " + feed.partition() + " has not answered for "
-                    + Duration.ofNanos(feed.silentNanos()).toSeconds() + " s. Check the brokers at "
-                    + settings.properties().servers()));
+            all.add(OperatorProblem.PARTITION_UNREACHABLE.problem(
+                    "the leader of " + feed.partition() + " has not answered for "
+                            + Duration.ofNanos(feed.silentNanos()).toSeconds() + " s. Check the brokers at "
+                            + settings.properties().servers()));
         }
         outage.ifPresent(all::add);
         feed.warning().ifPresent(all::add);

@@ -46,7 +46,9 @@ record CollectingJob(LocalJob running, Collection<String> records) implements Au
     }
 
     void awaitNotice(OperatorProblem code, String value) {
-        Eventually.passes(() -> assertThat(running.fetchStatus().join().orThrow().findings()).anyMatch(found -> found.is(code) && found.text().contains(value)));
+        Eventually.passes(
+                () -> assertThat(running.fetchStatus().join().orThrow().findings())
+                        .anyMatch(found -> found.is(code) && found.text().contains(value)));
     }
 
     @Override

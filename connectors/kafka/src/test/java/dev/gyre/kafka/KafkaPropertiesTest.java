@@ -168,7 +168,9 @@ class KafkaPropertiesTest {
             assertThat(kit.run()).containsExactly("a", "b");
             Eventually.passes(() -> {
                 kit.commit();
-                assertThat(kit.findings()).singleElement().returns(OperatorProblem.OFFSET_COMMIT_FAILED.id(), Problem::code);
+                assertThat(kit.findings())
+                        .singleElement()
+                        .returns(OperatorProblem.OFFSET_COMMIT_FAILED.id(), Problem::code);
             });
         }
     }

@@ -113,7 +113,9 @@ class KafkaSourceContractTest {
             assertThat(kit.values()).containsExactly(0L);
             assertThat(kit.findings())
                     .singleElement()
-                    .returns(OperatorProblem.DESERIALIZER_WAITING.id(), Problem::code).asString().contains("offset 1", "the registry is down");
+                    .returns(OperatorProblem.DESERIALIZER_WAITING.id(), Problem::code)
+                    .asString()
+                    .contains("offset 1", "the registry is down");
             isDown.set(false);
             assertThat(kit.run()).containsExactly(1L);
         }
@@ -133,7 +135,11 @@ class KafkaSourceContractTest {
         topic.write(0, "a");
         try (var kit = SourceKit.of(KafkaSource.topicsLike(TestTopic.servers(), Pattern.compile(topic.name())))) {
             kit.checkDisappearance(topic.name() + "-0", topic::delete);
-            assertThat(kit.findings()).singleElement().returns(OperatorProblem.PARTITION_GONE.id(), Problem::code).asString().contains(topic.name() + "-0");
+            assertThat(kit.findings())
+                    .singleElement()
+                    .returns(OperatorProblem.PARTITION_GONE.id(), Problem::code)
+                    .asString()
+                    .contains(topic.name() + "-0");
         }
     }
 

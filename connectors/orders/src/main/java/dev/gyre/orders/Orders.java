@@ -114,8 +114,8 @@ public final class Orders {
 
     private static void runHere(Job job, int port, Connection tables)
             throws IOException, SQLException, InterruptedException {
-        try (var running =
-                        LocalJob.start(job, JobSettings.workers(2).withMaxWorkers(4).withSnapshotInterval(SNAPSHOT_EVERY));
+        try (var running = LocalJob.start(
+                        job, JobSettings.workers(2).withMaxWorkers(4).withSnapshotInterval(SNAPSHOT_EVERY));
                 var page = JobServer.start(running, port)) {
             System.out.println(
                     "the job:    " + page.uri() + "/ in a browser, or maelstrom-bin/job status --at " + page.uri());

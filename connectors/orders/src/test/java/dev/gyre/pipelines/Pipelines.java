@@ -8,7 +8,6 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,9 +21,7 @@ final class Pipelines {
     private Pipelines() {}
 
     static LocalJob start(Job job, Path folder) throws InterruptedException {
-        return LocalJob.start(
-                job,
-                JobSettings.workers(2).withMaxWorkers(3).withDataDir(folder));
+        return LocalJob.start(job, JobSettings.workers(2).withMaxWorkers(3).withDataDir(folder));
     }
 
     public static void main(String[] arguments) throws Exception {

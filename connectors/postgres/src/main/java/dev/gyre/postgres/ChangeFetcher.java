@@ -162,7 +162,7 @@ record ChangeFetcher<T>(Capture<T> capture, Feed<T> feed, Setup setup) implement
         feed.endLsn = range.end();
         feed.warnings = kept < MUCH_LOG_BYTES
                 ? List.of()
-                : List.of(OperatorProblem.SLOT_RETAINS_LOG.problem("the replication slot " + capture.slot() + " keeps " + (kept >> 20)
-                        + " MiB of the server's log. It advances only with the job's snapshots"));
+                : List.of(OperatorProblem.SLOT_RETAINS_LOG.problem("the replication slot " + capture.slot() + " keeps "
+                        + (kept >> 20) + " MiB of the server's log. It advances only with the job's snapshots"));
     }
 }

@@ -95,14 +95,16 @@ final class ChangeReader<T> implements Source.Partition<Change<T>> {
             warnings.add(OperatorProblem.PARTITION_UNREACHABLE.problem(feed.outage));
         }
         if (Boolean.TRUE.equals(feed.hasFoundSlot)) {
-            warnings.add(OperatorProblem.SLOT_ALREADY_EXISTED.problem("loads " + capture + " from the start, although the slot " + capture.slot()
-                    + " existed. If an earlier run has lost its state, its output"
-                    + " keeps the rows that were deleted since, and must be emptied first"));
+            warnings.add(OperatorProblem.SLOT_ALREADY_EXISTED.problem(
+                    "loads " + capture + " from the start, although the slot " + capture.slot()
+                            + " existed. If an earlier run has lost its state, its output"
+                            + " keeps the rows that were deleted since, and must be emptied first"));
         }
         if (feed.creatingSinceNanos.stream().anyMatch(since -> System.nanoTime() - since > NOTABLE_WAIT.toNanos())) {
             warnings.add(
-                    OperatorProblem.SOURCE_AWAITS_TRANSACTIONS.problem("the creation of the slot " + capture.slot()
-                            + " waits for the open transactions of the server to end. Find them by backend_xid in pg_stat_activity"));
+                    OperatorProblem.SOURCE_AWAITS_TRANSACTIONS.problem(
+                            "the creation of the slot " + capture.slot()
+                                    + " waits for the open transactions of the server to end. Find them by backend_xid in pg_stat_activity"));
         }
         return warnings;
     }

@@ -93,7 +93,8 @@ final class InitialLoad<T> {
         var next = Sql.value(control, "SELECT pg_current_xact_id()");
         var haveEnded = "SELECT pg_snapshot_xmin(pg_current_snapshot()) > ?::xid8";
         while (!self.isClosed() && !Sql.isTrue(Sql.value(control, haveEnded, next))) {
-            feed.warnings = List.of(OperatorProblem.SOURCE_AWAITS_TRANSACTIONS.problem("the load of " + capture + " waits for the open transactions of the server to end"));
+            feed.warnings = List.of(OperatorProblem.SOURCE_AWAITS_TRANSACTIONS.problem(
+                    "the load of " + capture + " waits for the open transactions of the server to end"));
             self.pause(PAUSE);
         }
         feed.warnings = List.of();

@@ -264,7 +264,9 @@ class PostgresSourceTest {
                 while (System.nanoTime() - end < 0) {
                     assertThat(partition.partitionFindings())
                             .singleElement()
-                            .returns(OperatorProblem.PARTITION_UNREACHABLE.id(), Problem::code).asString().contains("is active");
+                            .returns(OperatorProblem.PARTITION_UNREACHABLE.id(), Problem::code)
+                            .asString()
+                            .contains("is active");
                 }
 
                 holder.partition().close();

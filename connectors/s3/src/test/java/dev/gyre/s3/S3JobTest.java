@@ -164,7 +164,9 @@ class S3JobTest {
             assertThat(running.savepoint(savepoint).join())
                     .isInstanceOfSatisfying(
                             Answer.Refused.class,
-                            refused -> assertThat(running.problemOf(refused)).map(Problem::code).contains(JobProblem.SAVEPOINT_LOCATION_UNUSABLE.id()));
+                            refused -> assertThat(running.problemOf(refused))
+                                    .map(Problem::code)
+                                    .contains(JobProblem.SAVEPOINT_LOCATION_UNUSABLE.id()));
         }
         assertThat(job("copy").check(savepoint).isCompatible()).isTrue();
         var copy = job("copy").startingFrom(savepoint).snapshotsIn(minio.location("copy"));

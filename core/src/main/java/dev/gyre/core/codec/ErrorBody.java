@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 @JsonTypeName(ErrorBody.TYPE)
 public record ErrorBody(
-        int code, @Nullable String text, @Nullable Boolean definite, @Nullable String problem) {
+        int code,
+        @Nullable String text,
+        @Nullable Boolean definite,
+        @Nullable String problem) {
     /** The wire name of this payload. */
     public static final String TYPE = "error";
 

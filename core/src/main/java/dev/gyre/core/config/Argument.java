@@ -14,7 +14,9 @@ import java.util.stream.IntStream;
 public record Argument(String name, Optional<String> attached, Optional<String> next) {
     /** Returns each word as an argument, values included. */
     static List<Argument> all(List<String> words) {
-        return IntStream.range(0, words.size()).mapToObj(index -> at(words, index)).toList();
+        return IntStream.range(0, words.size())
+                .mapToObj(index -> at(words, index))
+                .toList();
     }
 
     public static Argument at(List<String> words, int index) {

@@ -68,7 +68,8 @@ public final class Configuration {
             warnOfVariables(variables);
         }
         isNetwork = switch (kind) {
-            case NODE -> listens(listed.contains(Setting.CONFIG.flag()) ? without(Setting.CONFIG, words) : words, environment);
+            case NODE ->
+                listens(listed.contains(Setting.CONFIG.flag()) ? without(Setting.CONFIG, words) : words, environment);
             case SERVER, EMBEDDED -> true;
             case LOCAL_JOB -> false;
         };
@@ -137,7 +138,9 @@ public final class Configuration {
         if (kind == Kind.SERVER || kind == Kind.LOCAL_JOB) {
             settings.forEach((setting, given) -> {
                 // The network host validates its other settings more exactly.
-                if (kind == Kind.SERVER ? setting.reader() != Reader.HOST || setting.isForSecurity() : setting.isForLocalJob() && setting != Setting.CONFIG) {
+                if (kind == Kind.SERVER
+                        ? setting.reader() != Reader.HOST || setting.isForSecurity()
+                        : setting.isForLocalJob() && setting != Setting.CONFIG) {
                     setting.form().check(given.origin(), given.value());
                 }
             });
@@ -170,7 +173,8 @@ public final class Configuration {
         var host = kind == Kind.LOCAL_JOB ? UnreadSettings.Host.LOCAL_JOB : UnreadSettings.Host.CONFIGURED;
         new UnreadSettings(serviceArguments, listed, values, host).warnings().forEach(UnreadSettings::log);
         if (isPrinted) {
-            System.err.println("The settings of " + Values.printable(name) + ":\n" + String.join("\n", values.describe()));
+            System.err.println(
+                    "The settings of " + Values.printable(name) + ":\n" + String.join("\n", values.describe()));
         }
     }
 
@@ -182,7 +186,8 @@ public final class Configuration {
 
     private void warnOfVariables(Map<String, String> variables) {
         for (var setting : Setting.all()) {
-            if (variables.containsKey(setting.variable()) && Given.in(words, setting).isEmpty()) {
+            if (variables.containsKey(setting.variable())
+                    && Given.in(words, setting).isEmpty()) {
                 warnings.add("a node that an application starts does not read the variable " + setting.variable()
                         + "; set the value in the program, or begin with NetSettings.fromCommandLine");
             }
@@ -223,7 +228,8 @@ public final class Configuration {
 
     /** Returns the entries of the configuration file, or none if {@code --config} seems to be the service's flag. */
     private List<ConfigFile.Entry> entries() {
-        boolean isOwn = listed.contains(Setting.CONFIG.flag()) || (!isNetwork && declared.contains(Setting.CONFIG.flag()));
+        boolean isOwn =
+                listed.contains(Setting.CONFIG.flag()) || (!isNetwork && declared.contains(Setting.CONFIG.flag()));
         var flagged = isOwn ? Optional.<String>empty() : find(Setting.CONFIG, words, Map.of());
         var file = flagged.or(() -> find(Setting.CONFIG, List.of(), environment));
         if (file.isEmpty() || file.get().isEmpty()) {
@@ -262,7 +268,8 @@ public final class Configuration {
         }
         var foreign = entries.stream()
                 .filter(entry -> Setting.ofFlag("--" + entry.key())
-                        .filter(flag -> flag.form() == Form.SWITCH || flag.form().fits(entry.value()))
+                        .filter(flag ->
+                                flag.form() == Form.SWITCH || flag.form().fits(entry.value()))
                         .isEmpty())
                 .findFirst();
         if (foreign.isEmpty()) {
@@ -283,16 +290,17 @@ public final class Configuration {
         var keys = Setting.all().stream().map(Setting::key).toList();
         for (var entry : entries) {
             if (!keys.contains(entry.key())) {
-                throw new IllegalArgumentException(
-                        entry.where() + ": unknown setting \"" + printable(entry.key()) + "\"; "
-                                + Spelling.nearest(entry.key().replaceFirst("^GYRE_", ""), keys)
-                                        .or(() -> Optional.of("job-" + entry.key()).filter(keys::contains))
-                                        .map(key -> "did you mean " + key + "?")
-                                        .orElse("each line is name=value, with one of " + String.join(", ", keys)));
+                throw new IllegalArgumentException(entry.where() + ": unknown setting \"" + printable(entry.key())
+                        + "\"; "
+                        + Spelling.nearest(entry.key().replaceFirst("^GYRE_", ""), keys)
+                                .or(() -> Optional.of("job-" + entry.key()).filter(keys::contains))
+                                .map(key -> "did you mean " + key + "?")
+                                .orElse("each line is name=value, with one of " + String.join(", ", keys)));
             }
             var flag = Setting.ofFlag("--" + entry.key()).orElseThrow();
             var value = flag.form() == Form.SWITCH && entry.value().isEmpty() ? "true" : entry.value();
-            var before = settings.put(flag, new Given(value, entry.literal(), Source.FILE, entry.where() + ": " + entry.key()));
+            var before = settings.put(
+                    flag, new Given(value, entry.literal(), Source.FILE, entry.where() + ": " + entry.key()));
             if (flag == Setting.CONFIG) {
                 warnings.add(entry.where() + ": config is ignored, because one file cannot include another");
             } else if (before != null) {
@@ -310,7 +318,8 @@ public final class Configuration {
             Given.in(environment, setting).ifPresent(given -> {
                 settings.put(setting, given);
                 setting.variables().stream()
-                        .filter(name -> !name.equals(given.origin()) && !environment.getOrDefault(name, "").isBlank())
+                        .filter(name -> !name.equals(given.origin())
+                                && !environment.getOrDefault(name, "").isBlank())
                         .forEach(name -> warnings.add(name + " is ignored, because " + given.origin() + " is set too"));
             });
         }
@@ -332,7 +341,8 @@ public final class Configuration {
             boolean isHosts = switch (flag.scope()) {
                 case EVERY_HOST -> true;
                 case NETWORK -> isNetwork && !(declared.contains(flag.flag()) && !OwnFlags.RESERVED.contains(flag));
-                case SHARED -> isNetwork && !declared.contains(flag.flag()) && (kind == Kind.SERVER || argument.fits(flag));
+                case SHARED ->
+                    isNetwork && !declared.contains(flag.flag()) && (kind == Kind.SERVER || argument.fits(flag));
                 case SERVICE, UNLESS_OWN -> false;
             };
             if (isEmbedded) {

@@ -32,8 +32,9 @@ public final class Help {
 
     /** Returns the help for the settings that {@code applies} accepts. */
     public static String of(Predicate<Setting> applies) {
-        var help = new StringBuilder("Each of these flags can also be a variable (GYRE_DATA_DIR) or a line of the --config file"
-                + " (data-dir=...).\n");
+        var help = new StringBuilder(
+                "Each of these flags can also be a variable (GYRE_DATA_DIR) or a line of the --config file"
+                        + " (data-dir=...).\n");
         var heading = "";
         for (var setting : Setting.all().stream().filter(applies).toList()) {
             if (!heading.equals(setting.reader().heading())) {
@@ -45,7 +46,8 @@ public final class Help {
             help.append(line);
             if (!OBVIOUS_DEFAULTS.contains(setting.defaultText())) {
                 var note = "(" + (setting == Setting.NODE ? "" : "default: ") + setting.defaultText() + ")";
-                help.append(line.length() + note.length() < COLUMNS ? " " : "\n" + " ".repeat(INDENT)).append(note);
+                help.append(line.length() + note.length() < COLUMNS ? " " : "\n" + " ".repeat(INDENT))
+                        .append(note);
             }
             help.append('\n');
         }

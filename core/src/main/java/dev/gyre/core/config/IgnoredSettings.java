@@ -6,9 +6,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -69,7 +67,10 @@ final class IgnoredSettings {
             var flag = Setting.ofFlag(argument.name()).orElse(null);
             if (flag == null) {
                 checkSpelling(argument, arguments);
-            } else if (isNetwork && flag.scope() == Scope.SHARED && flag.reader() == Reader.HOST && !argument.fits(flag)) {
+            } else if (isNetwork
+                    && flag.scope() == Scope.SHARED
+                    && flag.reader() == Reader.HOST
+                    && !argument.fits(flag)) {
                 warnings.add("the host ignores " + flag.flag() + ", because its value is not "
                         + flag.form().description() + ", and passes it to the service" + advice(argument.name()));
             } else if (flag == Setting.PEERS) {
@@ -85,9 +86,14 @@ final class IgnoredSettings {
     /** Refuses the misspelt flags of a local job, which would otherwise start afresh on the wrong folders. */
     void checkLocalJob(List<String> arguments) {
         for (var argument : Argument.all(arguments)) {
-            boolean isUnknown = argument.isDashed() && !own.contains(argument.name()) && Setting.ofFlag(argument.name()).isEmpty();
+            boolean isUnknown = argument.isDashed()
+                    && !own.contains(argument.name())
+                    && Setting.ofFlag(argument.name()).isEmpty();
             for (var setting : Setting.all()) {
-                if (isUnknown && setting.isForLocalJob() && !given.contains(setting) && Spelling.isSlip(argument.name(), setting.flag())) {
+                if (isUnknown
+                        && setting.isForLocalJob()
+                        && !given.contains(setting)
+                        && Spelling.isSlip(argument.name(), setting.flag())) {
                     throw misspelt(argument, setting);
                 }
             }
@@ -126,7 +132,10 @@ final class IgnoredSettings {
             joined.filter(flag -> !own.contains(flag.flag())).ifPresent(this::reportJoinedValue);
             return;
         }
-        if (isNetwork && AUTHENTICATION.matcher(argument.name()).matches() && !given.contains(Setting.AUTH_TOKENS) && !given.contains(Setting.AUTH_CLIENTS)) {
+        if (isNetwork
+                && AUTHENTICATION.matcher(argument.name()).matches()
+                && !given.contains(Setting.AUTH_TOKENS)
+                && !given.contains(Setting.AUTH_CLIENTS)) {
             warnOfResemblance(argument, Setting.AUTH_TOKENS);
         }
         for (var flag : Setting.values()) {
@@ -134,7 +143,9 @@ final class IgnoredSettings {
                 continue; // UnreadSettings checks these, when it is known whether there is a job
             }
             int distance = Spelling.distance(argument.name(), flag.flag());
-            boolean mayRefuse = isEmbedded ? flag.isCritical() : (isNetwork && flag != Setting.PRINT_SETTINGS) || WITHOUT_NETWORK.contains(flag);
+            boolean mayRefuse = isEmbedded
+                    ? flag.isCritical()
+                    : (isNetwork && flag != Setting.PRINT_SETTINGS) || WITHOUT_NETWORK.contains(flag);
             boolean isLikely = Spelling.isSlip(argument.name(), flag.flag()) || flag == Setting.JOIN;
             if (distance > 1 && isUnsetAndCritical(flag) && Spelling.includes(argument.name(), flag.key())) {
                 warnOfResemblance(argument, flag);
@@ -169,19 +180,24 @@ final class IgnoredSettings {
      */
     List<String> checkVariables(Set<String> names) {
         var known = new LinkedHashMap<String, Setting>();
-        Setting.all().forEach(setting -> setting.variables().forEach(name -> known.put(name.substring(PREFIX.length()), setting)));
+        Setting.all()
+                .forEach(setting ->
+                        setting.variables().forEach(name -> known.put(name.substring(PREFIX.length()), setting)));
         var misspelt = new ArrayList<String>();
         for (var name : new TreeSet<>(names)) {
             if (!name.regionMatches(true, 0, PREFIX, 0, PREFIX.length())) {
                 continue;
             }
-            var meant = Spelling.nearest(name.substring(PREFIX.length()), known.keySet()).map(known::get).orElse(null);
+            var meant = Spelling.nearest(name.substring(PREFIX.length()), known.keySet())
+                    .map(known::get)
+                    .orElse(null);
             if (meant == null || meant.variables().contains(name)) {
                 continue;
             }
             // Ignoring this one could let the node found a second group.
             if (meant == Setting.CLUSTER_STATE && !given.contains(meant)) {
-                throw new IllegalArgumentException("unknown variable " + name + "; did you mean " + meant.variable() + "?");
+                throw new IllegalArgumentException(
+                        "unknown variable " + name + "; did you mean " + meant.variable() + "?");
             }
             misspelt.add("the variable " + name + " is ignored; did you mean " + meant.variable() + "?");
         }
@@ -191,7 +207,9 @@ final class IgnoredSettings {
     /** One network flag may be the service's own. A list of peers, or a node id with another flag, is not. */
     private void checkNotListening(boolean hasPeers) {
         var unused = EnumSet.noneOf(Setting.class);
-        given.stream().filter(flag -> flag.reader() == Reader.HOST && flag.scope() != Scope.EVERY_HOST).forEach(unused::add);
+        given.stream()
+                .filter(flag -> flag.reader() == Reader.HOST && flag.scope() != Scope.EVERY_HOST)
+                .forEach(unused::add);
         if (unused.isEmpty()) {
             return;
         }

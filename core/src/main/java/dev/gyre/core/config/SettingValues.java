@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +41,9 @@ public final class SettingValues {
 
     /** Returns the settings that consist of one variable of this process, if that is set. */
     public static SettingValues ofVariable(Setting setting) {
-        return new SettingValues(Given.in(System.getenv(), setting).map(value -> Map.of(setting, value)).orElse(Map.of()));
+        return new SettingValues(Given.in(System.getenv(), setting)
+                .map(value -> Map.of(setting, value))
+                .orElse(Map.of()));
     }
 
     /** Finds the flags for Raft, replicas and jobs, which apply under every host. */
@@ -60,7 +61,8 @@ public final class SettingValues {
     /** Gives a setting the value of its method, unless the operator has given it one. */
     public synchronized void offer(Setting setting, Object value) {
         var text = Values.format(value);
-        given.putIfAbsent(setting, new Given(text, text, Source.PROGRAM, setting.method().orElseThrow()));
+        given.putIfAbsent(
+                setting, new Given(text, text, Source.PROGRAM, setting.method().orElseThrow()));
     }
 
     /** Returns the value of a setting without checking it, and without marking it as read. */
@@ -127,7 +129,9 @@ public final class SettingValues {
     /** Corrects the origin of a reported value, which has reached its reader by a detour. */
     public synchronized void attribute(Setting setting, String origin) {
         var corrected = new LinkedHashMap<Effective, String>();
-        effective.getOrDefault(setting, Map.of()).forEach((each, subject) -> corrected.put(new Effective(each.value(), origin), subject));
+        effective
+                .getOrDefault(setting, Map.of())
+                .forEach((each, subject) -> corrected.put(new Effective(each.value(), origin), subject));
         effective.put(setting, corrected);
     }
 
@@ -141,8 +145,12 @@ public final class SettingValues {
                     case PROGRAM -> "program";
                 })
                 .orElse(originUnlessGiven);
-        var text = setting.form() == Form.SECONDS && value instanceof Duration time && time.getNano() == 0 ? Long.toString(time.toSeconds()) : Values.format(value);
-        effective.computeIfAbsent(setting, absent -> new LinkedHashMap<>()).putIfAbsent(new Effective(text.isEmpty() ? setting.defaultText() : text, origin), subject);
+        var text = setting.form() == Form.SECONDS && value instanceof Duration time && time.getNano() == 0
+                ? Long.toString(time.toSeconds())
+                : Values.format(value);
+        effective
+                .computeIfAbsent(setting, absent -> new LinkedHashMap<>())
+                .putIfAbsent(new Effective(text.isEmpty() ? setting.defaultText() : text, origin), subject);
     }
 
     /**
@@ -151,8 +159,13 @@ public final class SettingValues {
      */
     synchronized List<String> describe() {
         var lines = new ArrayList<String>();
-        effective.forEach((setting, values) -> values.forEach((each, subject) -> lines.add(Values.printable(
-                "  %-21s = %-32s # %s%s".formatted(setting.key(), each.value(), each.origin(), values.size() == 1 || subject.isEmpty() ? "" : ", for " + subject)))));
+        effective.forEach((setting, values) ->
+                values.forEach((each, subject) -> lines.add(Values.printable("  %-21s = %-32s # %s%s"
+                        .formatted(
+                                setting.key(),
+                                each.value(),
+                                each.origin(),
+                                values.size() == 1 || subject.isEmpty() ? "" : ", for " + subject)))));
         return lines;
     }
 }

@@ -110,8 +110,11 @@ public final class UnreadSettings {
             return Optional.of(origin + " has no effect on a local job. Remove it");
         }
         if (setting.reader() != Reader.HOST) {
-            var reader = setting == Setting.JOIN ? "Replica, ReplicatedNode or cluster job" : setting.reader().noun();
-            return Optional.of(origin + " has no effect, because the node has no " + reader + " that reads it. Remove it");
+            var reader = setting == Setting.JOIN
+                    ? "Replica, ReplicatedNode or cluster job"
+                    : setting.reader().noun();
+            return Optional.of(
+                    origin + " has no effect, because the node has no " + reader + " that reads it. Remove it");
         }
         return host == Host.CONFIGURED
                 ? Optional.empty()
@@ -121,7 +124,8 @@ public final class UnreadSettings {
 
     private boolean resembles(String name, Setting setting) {
         if (setting.isForJob() && values.isRead(setting) && values.peek(setting).isEmpty()) {
-            return Stream.of(setting.flag(), setting.flag().replace("job-", "")).anyMatch(flag -> Spelling.isSlip(name, flag));
+            return Stream.of(setting.flag(), setting.flag().replace("job-", ""))
+                    .anyMatch(flag -> Spelling.isSlip(name, flag));
         }
         return (setting.isForJob() || host != Host.CONFIGURED) && Spelling.isSlip(name, setting.flag());
     }

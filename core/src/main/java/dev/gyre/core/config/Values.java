@@ -23,7 +23,8 @@ public final class Values {
         try {
             return Integer.parseInt(text);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("the value must be a whole number up to " + Integer.MAX_VALUE + ", not \"" + text + "\"", e);
+            throw new IllegalArgumentException(
+                    "the value must be a whole number up to " + Integer.MAX_VALUE + ", not \"" + text + "\"", e);
         }
     }
 

@@ -280,7 +280,9 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
     static StorageException failure(Path file, String what, IOException e) {
         return DiskError.of(e) == DiskError.FULL
                 ? new StorageException(
-                        Kind.FULL, file + " " + what + ": " + e.getMessage() + ". Free some disk space and restart the node", e)
+                        Kind.FULL,
+                        file + " " + what + ": " + e.getMessage() + ". Free some disk space and restart the node",
+                        e)
                 : new StorageException(Kind.FAILED, file + " " + what + ": " + e, e);
     }
 

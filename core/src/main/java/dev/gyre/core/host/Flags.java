@@ -10,7 +10,6 @@ import dev.gyre.core.config.Setting;
 import dev.gyre.core.config.Setting.Scope;
 import dev.gyre.core.config.Spelling;
 import dev.gyre.core.config.Values;
-import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,13 +18,10 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /**
  * A strict parser for a program's own flags, written as {@code --flag value} or {@code --flag=value}.
@@ -80,7 +76,8 @@ public final class Flags {
             for (int i = 0; i < words.size(); i++) {
                 var argument = Argument.at(words, i);
                 var flag = Setting.ofFlag(argument.name()).orElse(null);
-                if (flag != null && (flag.scope() == Scope.EVERY_HOST || (isNetwork && OwnFlags.RESERVED.contains(flag)))) {
+                if (flag != null
+                        && (flag.scope() == Scope.EVERY_HOST || (isNetwork && OwnFlags.RESERVED.contains(flag)))) {
                     taken.set(i, i + argument.wordsAs(flag));
                 }
             }
@@ -114,7 +111,8 @@ public final class Flags {
         try {
             if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
                 var known = known(reader);
-                if (List.of(args).stream().anyMatch(word -> word.matches("--help|-h") && !known.asked.containsKey(word))) {
+                if (List.of(args).stream()
+                        .anyMatch(word -> word.matches("--help|-h") && !known.asked.containsKey(word))) {
                     Help.printAndExit(known.help());
                 }
             }
@@ -175,7 +173,10 @@ public final class Flags {
     private String help() {
         var help = new StringBuilder();
         asked.forEach((name, value) -> {
-            if (Setting.ofFlag(name).filter(this::applies).filter(Setting::isForService).isEmpty()) {
+            if (Setting.ofFlag(name)
+                    .filter(this::applies)
+                    .filter(Setting::isForService)
+                    .isEmpty()) {
                 help.append(("  " + name + " " + value).stripTrailing()).append('\n');
             }
         });
@@ -203,9 +204,7 @@ public final class Flags {
         if (isNetwork && argument.name().equals("--help")) {
             return 1;
         }
-        var flag = Setting.ofFlag(argument.name())
-                .filter(this::applies)
-                .orElseThrow(() -> unknown(argument.name()));
+        var flag = Setting.ofFlag(argument.name()).filter(this::applies).orElseThrow(() -> unknown(argument.name()));
         boolean isShared = flag.scope() == Scope.SHARED;
         boolean isAllowed = allowed.contains(flag) || flag.reader() == Setting.Reader.RAFT;
         if (!isNetwork && !isAllowed && !(isShared && mode == Mode.SERVICE)) {

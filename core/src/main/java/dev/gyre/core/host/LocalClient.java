@@ -119,7 +119,8 @@ public final class LocalClient<M> implements AutoCloseable {
         });
         if (!perform(payload, () -> network.rpc(dest, payload, timeout).whenDone(future::complete))) {
             future.complete(Outcome.of(new RpcError(
-                    ErrorCode.TEMPORARILY_UNAVAILABLE, NodeProblem.NODE_OVERLOADED.problem("the send queue of " + id() + " takes too much memory"))));
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    NodeProblem.NODE_OVERLOADED.problem("the send queue of " + id() + " takes too much memory"))));
         }
         if (isClosed) {
             abandon(future);

@@ -155,9 +155,7 @@ public final class LocalHost implements AutoCloseable {
     private static <M, S> NodeLaunchSpec<M, S> program(
             Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
         return new NodeLaunchSpec<>(
-                PayloadTypes.of(payloads),
-                UnreadSettings.checking(arguments, factory, UnreadSettings::log),
-                arguments);
+                PayloadTypes.of(payloads), UnreadSettings.checking(arguments, factory, UnreadSettings::log), arguments);
     }
 
     /**

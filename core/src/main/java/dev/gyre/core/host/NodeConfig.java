@@ -1,22 +1,15 @@
 package dev.gyre.core.host;
 
-import dev.gyre.core.Internal;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.Configuration;
 import dev.gyre.core.config.Given;
 import dev.gyre.core.config.Help;
 import dev.gyre.core.config.OwnFlags;
 import dev.gyre.core.config.Setting;
-import java.io.File;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * The settings of a node that runs as a process. Each comes from a flag, else from a {@code GYRE_*} variable,
@@ -106,7 +99,8 @@ public final class NodeConfig {
     }
 
     private Optional<Given> setting(String flag) {
-        return configuration.get(Setting.ofFlag(flag).orElseThrow(() -> new IllegalArgumentException("the host has no flag " + flag)));
+        return configuration.get(
+                Setting.ofFlag(flag).orElseThrow(() -> new IllegalArgumentException("the host has no flag " + flag)));
     }
 
     List<String> check() {

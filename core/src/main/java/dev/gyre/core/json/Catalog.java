@@ -136,7 +136,9 @@ final class Catalog {
     static List<Class<?>> reachableFrom(JavaType type) {
         var found = new LinkedHashSet<Class<?>>();
         collect(type, found);
-        return found.stream().filter(each -> !Members.isJdk(each) && !each.isEnum()).toList();
+        return found.stream()
+                .filter(each -> !Members.isJdk(each) && !each.isEnum())
+                .toList();
     }
 
     private static void collect(JavaType type, Set<Class<?>> found) {

@@ -182,7 +182,9 @@ final class FieldSurvey {
                 nulls.add(in.getText());
                 in.skipChildren();
             }
-        } else if (name.equals(Shape.FIELD) || name.equals(EntryFields.STAMP) || (name.equals(PayloadType.FIELD) && !fields.reads(name))) {
+        } else if (name.equals(Shape.FIELD)
+                || name.equals(EntryFields.STAMP)
+                || (name.equals(PayloadType.FIELD) && !fields.reads(name))) {
             in.skipChildren();
         } else if (fields.reads(name)) {
             var member = fields.addProperty(name);

@@ -128,8 +128,9 @@ public final class NodeLoop {
                     name, new Route(endpoint, type.requiredRole().orElse(null)));
             if (other != null) {
                 var taken = other.service().types().protocol();
-                var text = "\"" + name + "\" is a message of both " + types.protocol().getName() + " and "
-                        + taken.getName() + ": rename one, or give it another name with @JsonTypeName";
+                var text = "\"" + name + "\" is a message of both "
+                        + types.protocol().getName() + " and " + taken.getName()
+                        + ": rename one, or give it another name with @JsonTypeName";
                 throw taken.equals(types.protocol()) ? new DuplicateProtocol(text) : new IllegalArgumentException(text);
             }
         }
@@ -357,7 +358,8 @@ public final class NodeLoop {
         if (backgroundTasks >= MAX_WORKS) {
             return Promise.of(Outcome.of(new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    NodeProblem.NODE_OVERLOADED.problem(nodeId + " already has " + MAX_WORKS + " unfinished background tasks"))));
+                    NodeProblem.NODE_OVERLOADED.problem(
+                            nodeId + " already has " + MAX_WORKS + " unfinished background tasks"))));
         }
         backgroundTasks++;
         var promise = port.background(work, current == null ? null : current.payload());

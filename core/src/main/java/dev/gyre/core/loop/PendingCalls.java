@@ -38,7 +38,8 @@ final class PendingCalls {
         if (waiting.size() >= MAX_WAITING) {
             return Promise.of(Outcome.of(new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    NodeProblem.NODE_OVERLOADED.problem(node.nodeId + " already has " + MAX_WAITING + " calls waiting for replies"))));
+                    NodeProblem.NODE_OVERLOADED.problem(
+                            node.nodeId + " already has " + MAX_WAITING + " calls waiting for replies"))));
         }
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("the timeout of a call must be positive, but was " + timeout);

@@ -7,7 +7,6 @@ import dev.gyre.core.harness.Draws;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.harness.SecondJvm;
 import dev.gyre.core.harness.ShrinkBudget;
-import dev.gyre.core.host.NodeConfig;
 import dev.gyre.core.simulation.RecordingRandom.Action;
 import java.time.Duration;
 import java.util.ArrayList;

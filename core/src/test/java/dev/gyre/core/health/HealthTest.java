@@ -42,7 +42,9 @@ class HealthTest {
         advanceTo(1000);
 
         assertThat(health.findings(Severity.NOT_LIVE)).isEmpty();
-        assertThat(health.notReadyReasons()).map(Finding::qualified).containsExactly(NodeProblem.APPLY_STALLED.problem("g: stuck"));
+        assertThat(health.notReadyReasons())
+                .map(Finding::qualified)
+                .containsExactly(NodeProblem.APPLY_STALLED.problem("g: stuck"));
         assertThat(health.findings(Severity.WARNING)).hasSize(2);
 
         health.removeGroup("g", group);
@@ -58,6 +60,8 @@ class HealthTest {
             assertThat(health.notReadyReasons()).isEmpty();
         }
         advanceTo(64);
-        assertThat(health.notReadyReasons()).map(Finding::problem).containsExactly(NodeProblem.COMMIT_STALLED.problem("10 s"));
+        assertThat(health.notReadyReasons())
+                .map(Finding::problem)
+                .containsExactly(NodeProblem.COMMIT_STALLED.problem("10 s"));
     }
 }

@@ -167,13 +167,20 @@ class NodeConfigTest {
     })
     void ignoredVariableOfAReplicaOrJobIsReported(String variable, String advice) {
         var environment = Map.of(variable, "1", "GYRE_JOIN", "true", "GYRE_JOB_STATE", "heap");
-        assertThat(NodeConfig.read(words(SERVER), environment).check()).singleElement().asString().contains(advice);
+        assertThat(NodeConfig.read(words(SERVER), environment).check())
+                .singleElement()
+                .asString()
+                .contains(advice);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"--auth", "--token-file"})
     void flagThatOtherProgramsUseForAuthenticationIsReported(String flag) {
-        assertThat(NodeConfig.read(words(SERVER + " " + flag + " tokens"), Map.of()).check()).singleElement().asString().contains("resembles --auth-tokens");
+        assertThat(NodeConfig.read(words(SERVER + " " + flag + " tokens"), Map.of())
+                        .check())
+                .singleElement()
+                .asString()
+                .contains("resembles --auth-tokens");
     }
 
     @Test

@@ -3,7 +3,6 @@ package dev.gyre.core.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ServiceFactory;
-import dev.gyre.core.config.ServiceArguments;
 import dev.gyre.core.config.Setting;
 import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.simulation.FaultPlan;

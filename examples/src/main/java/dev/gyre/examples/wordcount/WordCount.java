@@ -8,7 +8,6 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.io.TextFiles;
 import java.nio.file.Path;
 import java.text.Normalizer;
-import java.time.Duration;
 import java.util.Locale;
 
 /**

@@ -125,7 +125,8 @@ class SqliteStoreTest {
                 var store = Replica.start(host, "n0", SqliteStore.SPEC.withQuota(100_000))) {
             var patience = Awaitility.await().atMost(Duration.ofMinutes(1));
             store.submit(new SqliteStore.Put("large", "x".repeat(200_000))).join();
-            patience.until(() -> store.findings().join().stream().anyMatch(problem -> problem.is(RaftProblem.STATE_QUOTA_EXCEEDED)));
+            patience.until(() ->
+                    store.findings().join().stream().anyMatch(problem -> problem.is(RaftProblem.STATE_QUOTA_EXCEEDED)));
             assertThatThrownBy(() -> store.submit(INCREMENT).join()).hasMessageContaining("quota");
 
             store.submit(new SqliteStore.Delete("large")).join();

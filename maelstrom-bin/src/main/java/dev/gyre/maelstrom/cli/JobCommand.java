@@ -161,7 +161,9 @@ public final class JobCommand {
     }
 
     private static String describe(RpcError error) {
-        return error.problem().code().equals(Problem.UNCLASSIFIED) ? error.text() : error.problem().toString();
+        return error.problem().code().equals(Problem.UNCLASSIFIED)
+                ? error.text()
+                : error.problem().toString();
     }
 
     private static String hint(ErrorCode code) {
@@ -554,7 +556,8 @@ public final class JobCommand {
     }
 
     private int change(JobRoute route) {
-        return print(request(client(), route), reply -> report(Replies.answer(reply).orThrow()));
+        return print(
+                request(client(), route), reply -> report(Replies.answer(reply).orThrow()));
     }
 
     private int report(JobMessage.Answered answered) {
@@ -563,7 +566,8 @@ public final class JobCommand {
                 console.print("done: " + done.detail());
                 yield DONE;
             }
-            case Answer.Refused refused -> failed("refused: " + answered.reason().orElseThrow());
+            case Answer.Refused refused ->
+                failed("refused: " + answered.reason().orElseThrow());
             case Answer.Failed failed -> failed("failed: " + answered.reason().orElseThrow());
             default -> failed("the request has not been decided yet and may still be carried out; see job status");
         };

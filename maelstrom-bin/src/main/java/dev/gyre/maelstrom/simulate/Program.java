@@ -2,7 +2,6 @@ package dev.gyre.maelstrom.simulate;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.UnreadSettings;
-import dev.gyre.core.host.NodeConfig;
 import dev.gyre.core.simulation.StepBudget;
 import java.util.List;
 import java.util.function.Consumer;
@@ -33,8 +32,7 @@ public record Program<M, S>(Class<M> payloads, ServiceFactory<M, S> factory, Lis
 
     /** Returns this program with nodes that report the library's flags that nothing reads, on each start. */
     public Program<M, S> checkingArguments(Consumer<String> warnings) {
-        return new Program<>(
-                payloads, UnreadSettings.checking(arguments, factory, warnings), arguments, stepBudget);
+        return new Program<>(payloads, UnreadSettings.checking(arguments, factory, warnings), arguments, stepBudget);
     }
 
     /** Returns this program with another step budget. */

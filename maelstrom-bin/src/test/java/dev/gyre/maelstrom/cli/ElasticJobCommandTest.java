@@ -76,7 +76,11 @@ class ElasticJobCommandTest {
                 .listeningAt("127.0.0.1:0")
                 .httpAt("127.0.0.1:0")
                 .dataIn(folder.resolve("data"))
-                .withArguments(List.of("--cluster-state", id.equals("m") ? "new" : "existing", "--drain-timeout", "" + PATIENCE.toSeconds()))
+                .withArguments(List.of(
+                        "--cluster-state",
+                        id.equals("m") ? "new" : "existing",
+                        "--drain-timeout",
+                        "" + PATIENCE.toSeconds()))
                 .stoppingWithin(PATIENCE.multipliedBy(2));
         var settings = id.equals("m") ? alone : alone.withPeers("m=" + node("m").address());
         nodes.put(id, NetNode.<Nothing, Void>start(settings, Nothing.class, node -> {

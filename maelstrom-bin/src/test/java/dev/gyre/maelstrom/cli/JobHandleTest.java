@@ -231,8 +231,12 @@ class JobHandleTest {
 
         var saved = folder.resolve("saved & kept");
         assertDone(handle.savepoint(saved));
-        assertRefused(handle, handle.deleteSavepoint(SnapshotLocation.of(folder)), JobProblem.SAVEPOINT_LOCATION_UNUSABLE);
-        assertRefused(handle, handle.deleteSavepoint(SnapshotLocation.of(saved.resolve("savepoint.json"))), JobProblem.SAVEPOINT_LOCATION_UNUSABLE);
+        assertRefused(
+                handle, handle.deleteSavepoint(SnapshotLocation.of(folder)), JobProblem.SAVEPOINT_LOCATION_UNUSABLE);
+        assertRefused(
+                handle,
+                handle.deleteSavepoint(SnapshotLocation.of(saved.resolve("savepoint.json"))),
+                JobProblem.SAVEPOINT_LOCATION_UNUSABLE);
         assertDone(handle.deleteSavepoint(SnapshotLocation.of(saved)));
         assertThat(folder).isEmptyDirectory();
         assertDone(handle.deleteSavepoint(SnapshotLocation.of(saved)));

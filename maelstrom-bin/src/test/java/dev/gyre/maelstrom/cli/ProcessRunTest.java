@@ -187,8 +187,7 @@ class ProcessRunTest {
 
         assertThat(code).isZero();
         long pid = Long.parseLong(Files.readString(pidFile));
-        await().until(() ->
-                        ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
+        await().until(() -> ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
     }
 
     @Test

@@ -47,8 +47,9 @@ public record ConnectionLimits(int clients, int reserve, Duration idleTimeout) {
         int reserve = Math.clamp(budget / 6, MIN_RESERVE, MAX_RESERVE);
         int affordable = Math.clamp(budget - 2L * reserve, 1, Integer.MAX_VALUE / 2);
         if (configured.isPresent() && configured.getAsInt() > affordable) {
-            warnings.accept(NodeProblem.CONNECTION_LIMIT_LOWERED.problem("--max-connections is lowered from " + configured.getAsInt() + " to " + affordable
-                    + ", because the process can open only " + freeDescriptors + " more files: raise \"ulimit -n\""));
+            warnings.accept(NodeProblem.CONNECTION_LIMIT_LOWERED.problem("--max-connections is lowered from "
+                    + configured.getAsInt() + " to " + affordable + ", because the process can open only "
+                    + freeDescriptors + " more files: raise \"ulimit -n\""));
         }
         return new ConnectionLimits(Math.min(configured.orElse(DEFAULT_CLIENTS), affordable), reserve, idleTimeout);
     }

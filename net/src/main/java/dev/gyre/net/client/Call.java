@@ -146,9 +146,11 @@ final class Call<M> {
         if (!open.isEmpty()) {
             var text = "no reply came in time from " + open.getLast().connection();
             return new Outcome.Unknown<>(new RpcError(
-                    ErrorCode.TIMEOUT, refusal == null ? text : text + "; an earlier attempt was refused: " + refusal.text()));
+                    ErrorCode.TIMEOUT,
+                    refusal == null ? text : text + "; an earlier attempt was refused: " + refusal.text()));
         }
-        return new Outcome.Failed<>(
-                new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, refusal == null ? NodeProblem.NODE_UNREACHABLE.problem(unreachable) : refusal));
+        return new Outcome.Failed<>(new RpcError(
+                ErrorCode.TEMPORARILY_UNAVAILABLE,
+                refusal == null ? NodeProblem.NODE_UNREACHABLE.problem(unreachable) : refusal));
     }
 }

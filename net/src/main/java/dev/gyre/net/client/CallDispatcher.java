@@ -32,7 +32,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
 
 /**
  * Takes the requests of one client from their first attempt to their outcome.
@@ -62,7 +61,6 @@ public final class CallDispatcher<M> implements AutoCloseable {
 
     private static final long SHUTDOWN_SECONDS = 1;
     private static final String CLOSED = "this client is closed";
-
 
     private final PayloadTypes<M> types;
     private final Duration attemptTimeout;

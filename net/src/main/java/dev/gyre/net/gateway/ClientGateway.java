@@ -138,8 +138,8 @@ public final class ClientGateway {
     public RpcError tooManyClients() {
         return new RpcError(
                 ErrorCode.TEMPORARILY_UNAVAILABLE,
-                NodeProblem.TOO_MANY_CONNECTIONS.problem(nodeId + " has reached its limit of " + slots.limits().clients()
-                        + " client connections (--max-connections)"));
+                NodeProblem.TOO_MANY_CONNECTIONS.problem(nodeId + " has reached its limit of "
+                        + slots.limits().clients() + " client connections (--max-connections)"));
     }
 
     /**

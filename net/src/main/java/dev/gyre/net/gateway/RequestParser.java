@@ -22,7 +22,6 @@ final class RequestParser {
     private static final ByteProcessor BLANK = b -> b == ' ' || b == '\t' || b == '\r' || b == '\n';
 
     /** The column in an error message. It is removed, because it counts the prefix that the client has not sent. */
-
     private final LineDecoder withPayload = new LineDecoder();
 
     /**

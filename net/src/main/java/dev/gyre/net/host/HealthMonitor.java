@@ -91,7 +91,12 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
     }
 
     List<Problem> notReadyReasons() {
-        return transition.get().map(List::of).orElseGet(() -> health.notReadyReasons().stream().map(Finding::qualified).toList());
+        return transition
+                .get()
+                .map(List::of)
+                .orElseGet(() -> health.notReadyReasons().stream()
+                        .map(Finding::qualified)
+                        .toList());
     }
 
     List<Problem> findings(Severity least) {
@@ -128,7 +133,8 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
         } catch (RuntimeException e) {
             log.debug("{}: the health check has failed", nodeId, e);
             var text = "the files and the certificate of " + nodeId + " cannot be checked: " + e;
-            return List.of(new Finding("health check", Severity.WARNING, NodeProblem.HEALTH_CHECK_FAILED.problem(text)));
+            return List.of(
+                    new Finding("health check", Severity.WARNING, NodeProblem.HEALTH_CHECK_FAILED.problem(text)));
         }
     }
 
@@ -136,7 +142,9 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
         var findings = new ArrayList<Finding>();
         folderWatch.begin();
         try {
-            checkFiles().ifPresent(loss -> findings.add(new Finding("files", Severity.NOT_READY, NodeProblem.FILES_LOST.problem(loss))));
+            checkFiles()
+                    .ifPresent(loss -> findings.add(
+                            new Finding("files", Severity.NOT_READY, NodeProblem.FILES_LOST.problem(loss))));
         } finally {
             folderWatch.end();
         }

@@ -53,7 +53,8 @@ final class InProcessCalls<M> {
         var message = new LocalRequest(nodeId, type, OptionalLong.of(msgId), payload);
         if (waiting.size() > MAX_CALLS) {
             var text = MAX_CALLS + " calls are already waiting for " + nodeId;
-            result.complete(Outcome.of(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, NodeProblem.NODE_OVERLOADED.problem(text))));
+            result.complete(Outcome.of(
+                    new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, NodeProblem.NODE_OVERLOADED.problem(text))));
         } else if (!inbox.offerLocal(message)) {
             result.complete(Outcome.of(inbox.refusal()));
         }

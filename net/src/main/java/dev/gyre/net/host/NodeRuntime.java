@@ -82,7 +82,11 @@ public final class NodeRuntime<M, S> {
         this.calls = new InProcessCalls<>(settings.nodeId(), types, network.inbox());
         this.monitor = new NodeMonitor(settings.nodeId(), new Health(System::nanoTime, options.stallTimeout()));
         this.healthMonitor = new HealthMonitor(
-                settings.nodeId(), monitor.health(), network.security()::certificate, network.security()::findings, this::transition);
+                settings.nodeId(),
+                monitor.health(),
+                network.security()::certificate,
+                network.security()::findings,
+                this::transition);
         thread.setDaemon(true);
     }
 

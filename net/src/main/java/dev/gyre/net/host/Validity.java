@@ -23,16 +23,23 @@ record Validity(Instant start, Instant end) {
         var certificate = "the certificate of " + node;
         var advice = ". Replace its files, which the node reloads without a restart";
         if (now.isBefore(start)) {
-            return finding(Severity.NOT_READY, NodeProblem.CERTIFICATE_NOT_YET_VALID.problem(certificate + " is not valid before " + start + ". Check the clock"));
+            return finding(
+                    Severity.NOT_READY,
+                    NodeProblem.CERTIFICATE_NOT_YET_VALID.problem(
+                            certificate + " is not valid before " + start + ". Check the clock"));
         }
         if (now.isAfter(end)) {
             return finding(
-                    Severity.NOT_READY, NodeProblem.CERTIFICATE_EXPIRED.problem(certificate + " expired at " + end + ", so new connections fail" + advice));
+                    Severity.NOT_READY,
+                    NodeProblem.CERTIFICATE_EXPIRED.problem(
+                            certificate + " expired at " + end + ", so new connections fail" + advice));
         }
         var notice =
                 Collections.min(List.of(MAX_NOTICE, Duration.between(start, end).dividedBy(PERIODS_PER_NOTICE)));
         return now.plus(notice).isAfter(end)
-                ? finding(Severity.WARNING, NodeProblem.CERTIFICATE_EXPIRING.problem(certificate + " expires at " + end + advice))
+                ? finding(
+                        Severity.WARNING,
+                        NodeProblem.CERTIFICATE_EXPIRING.problem(certificate + " expires at " + end + advice))
                 : Optional.empty();
     }
 

@@ -65,11 +65,12 @@ public final class NodeSecurity {
         tls.ifPresent(loaded -> checkOwnName(settings, loaded.names(), warnings));
         var authenticator = Authenticator.of(options.authTokens(), options.authClients(), tls);
         if (exposed.isPresent() && !authenticator.isEnabled()) {
-            warnings.add(NodeProblem.CLIENTS_NOT_AUTHENTICATED.problem("no client authentication is configured, so anybody who can reach " + exposed.get()
-                    + " may read, write and administer: add --auth-tokens or --auth-clients"));
+            warnings.add(NodeProblem.CLIENTS_NOT_AUTHENTICATED.problem(
+                    "no client authentication is configured, so anybody who can reach " + exposed.get()
+                            + " may read, write and administer: add --auth-tokens or --auth-clients"));
         } else if (exposed.isPresent() && tls.isEmpty()) {
-            warnings.add(NodeProblem.TOKENS_IN_CLEAR_TEXT.problem("without TLS, tokens are sent to " + exposed.get() + " in clear text, and anybody can pose as"
-                    + " a peer: add --tls-cert, --tls-key and --tls-ca"));
+            warnings.add(NodeProblem.TOKENS_IN_CLEAR_TEXT.problem("without TLS, tokens are sent to " + exposed.get()
+                    + " in clear text, and anybody can pose as" + " a peer: add --tls-cert, --tls-key and --tls-ca"));
         }
         return new NodeSecurity(tls, authenticator, options.authorizer(), warnings);
     }

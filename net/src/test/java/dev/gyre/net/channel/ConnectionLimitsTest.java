@@ -40,7 +40,10 @@ class ConnectionLimitsTest {
         var limits = ConnectionLimits.of(OptionalInt.of(500), Duration.ZERO, 150, warnings::add);
 
         assertThat(limits.clients() + 2 * limits.reserve()).isEqualTo(75);
-        assertThat(warnings).singleElement().asString().contains("[connection-limit-lowered]", "500", "" + limits.clients());
+        assertThat(warnings)
+                .singleElement()
+                .asString()
+                .contains("[connection-limit-lowered]", "500", "" + limits.clients());
     }
 
     @Test

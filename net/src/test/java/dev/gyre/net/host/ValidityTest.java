@@ -21,7 +21,8 @@ class ValidityTest {
         "1, 16, , ",
         "1, 20, WARNING, certificate-expiring"
     })
-    void noticeIsTwoWeeksOrAFifthOfAShortPeriod(int days, int ageHours, @Nullable Severity expected, @Nullable String code) {
+    void noticeIsTwoWeeksOrAFifthOfAShortPeriod(
+            int days, int ageHours, @Nullable Severity expected, @Nullable String code) {
         var validity = new Validity(Instant.EPOCH, Instant.EPOCH.plus(Duration.ofDays(days)));
 
         var finding = validity.findingAt(Instant.EPOCH.plus(Duration.ofHours(ageHours)), "n0");

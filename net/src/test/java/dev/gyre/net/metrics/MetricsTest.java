@@ -156,7 +156,9 @@ class MetricsTest {
     void nodeIsReadyWhenEveryComponentIs() {
         monitor.notReady("b", "no leader");
         monitor.notReady("a", new Problem("behind", "catching up"));
-        assertThat(monitor.health().notReadyReasons()).map(Finding::toString).containsExactly("a: catching up [behind]", "b: no leader [unclassified]");
+        assertThat(monitor.health().notReadyReasons())
+                .map(Finding::toString)
+                .containsExactly("a: catching up [behind]", "b: no leader [unclassified]");
 
         monitor.ready("a");
         monitor.ready("b");

@@ -78,7 +78,9 @@ public final class ControlCodec<M> implements EntryCodec<Command<M>> {
 
     @Override
     public Command<M> decode(byte[] bytes) {
-        return isControl(bytes) ? commandOf(Lazy.ENTRIES.decode(bytes).control()) : counted(commands.decode(bytes), bytes);
+        return isControl(bytes)
+                ? commandOf(Lazy.ENTRIES.decode(bytes).control())
+                : counted(commands.decode(bytes), bytes);
     }
 
     private static boolean isControl(byte[] bytes) {

@@ -96,8 +96,8 @@ public final class AdministeredGroup {
     public List<Problem> findings() {
         var findings = new LinkedHashSet<>(raft.findings());
         findings.addAll(serviceProblems.get());
-        further.forEach((name, group) -> group.findingsWithoutHost()
-                .forEach(own -> findings.add(own.prefixed("group " + name + ": "))));
+        further.forEach((name, group) ->
+                group.findingsWithoutHost().forEach(own -> findings.add(own.prefixed("group " + name + ": "))));
         return List.copyOf(findings);
     }
 
@@ -125,7 +125,8 @@ public final class AdministeredGroup {
         if (!raft.isRunning()) {
             var text = new ArrayList<>(raft.problems());
             text.addFirst("this node is still reading its log");
-            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_STARTING.problem(String.join("; ", text)));
+            throw new RpcError(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_STARTING.problem(String.join("; ", text)));
         }
     }
 
@@ -191,8 +192,9 @@ public final class AdministeredGroup {
         if (part.size() > Integer.MAX_VALUE || (offset == 0 && part.bytes()[0] != '{')) {
             throw new RpcError(
                     ErrorCode.ABORT,
-                    RaftProblem.MEMBER_OUTDATED.problem("this request serves only backups that are JSON of less than 2 GiB: use raft-admin or AdminClient"
-                            + " of release 0.3.0 or later"));
+                    RaftProblem.MEMBER_OUTDATED.problem(
+                            "this request serves only backups that are JSON of less than 2 GiB: use raft-admin or AdminClient"
+                                    + " of release 0.3.0 or later"));
         }
         return Promises.ok(new Admin.BackupOk(part.backup(), (int) part.size(), part.bytes()));
     }

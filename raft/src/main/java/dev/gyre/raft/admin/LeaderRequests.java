@@ -98,7 +98,9 @@ final class LeaderRequests {
     }
 
     private static RpcError askThere(String leader) {
-        return new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.NOT_LEADER.problem(LeaderHint.of(leader) + ": ask there"));
+        return new RpcError(
+                ErrorCode.TEMPORARILY_UNAVAILABLE,
+                RaftProblem.NOT_LEADER.problem(LeaderHint.of(leader) + ": ask there"));
     }
 
     /** Answers the forwarded requests that a committed change has fulfilled. */

@@ -70,7 +70,8 @@ final class MaintenanceService implements Service<Maintenance, Void> {
         if (!members.contains(target)) {
             throw new RpcError(
                     members.isEmpty() ? ErrorCode.TEMPORARILY_UNAVAILABLE : ErrorCode.PRECONDITION_FAILED,
-                    RaftProblem.NOT_A_MEMBER.problem(target + " is not among the members that " + node.nodeId() + " knows: " + members));
+                    RaftProblem.NOT_A_MEMBER.problem(
+                            target + " is not among the members that " + node.nodeId() + " knows: " + members));
         }
         return node.network()
                 .rpc(target, request, forwardTimeout)
@@ -80,8 +81,9 @@ final class MaintenanceService implements Service<Maintenance, Void> {
                                 ? Outcome.of(
                                         new RpcError(
                                                 ErrorCode.PRECONDITION_FAILED,
-                                                RaftProblem.MEMBER_OUTDATED.problem(target
-                                                        + " runs a release that cannot drain: use a transfer of leadership instead")))
+                                                RaftProblem.MEMBER_OUTDATED.problem(
+                                                        target
+                                                                + " runs a release that cannot drain: use a transfer of leadership instead")))
                                 : outcome));
     }
 
@@ -112,7 +114,9 @@ final class MaintenanceService implements Service<Maintenance, Void> {
 
     private List<String> members() {
         if (!raft.isRunning()) {
-            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_STARTING.problem("this node is still reading its log"));
+            throw new RpcError(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    RaftProblem.GROUP_STARTING.problem("this node is still reading its log"));
         }
         return raft.status().core().membership().all();
     }

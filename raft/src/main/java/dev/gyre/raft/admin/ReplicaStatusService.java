@@ -39,7 +39,9 @@ record ReplicaStatusService(RaftService<?> raft) implements Service<Replicas, Vo
 
     private RaftReplicaOk own() {
         if (!raft.isRunning()) {
-            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_STARTING.problem("this node is still reading its log"));
+            throw new RpcError(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    RaftProblem.GROUP_STARTING.problem("this node is still reading its log"));
         }
         var status = raft.status();
         var core = status.core();

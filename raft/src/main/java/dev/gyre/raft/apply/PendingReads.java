@@ -54,7 +54,8 @@ public final class PendingReads {
     /** Adds a read and returns its promise, which has already failed if too many reads are pending. */
     public Promise<Long> add(long deadlineNanos) {
         if (count >= countMax) {
-            return Promise.of(failed(RaftProblem.GROUP_BUSY.problem(count + " reads are already waiting, which is the limit; retry later")));
+            return Promise.of(failed(RaftProblem.GROUP_BUSY.problem(
+                    count + " reads are already waiting, which is the limit; retry later")));
         }
         count++;
         var promise = new Promise<Long>();
@@ -109,7 +110,8 @@ public final class PendingReads {
         waiting.clear();
         submitted.clear();
         confirmed.clear();
-        open.forEach(read -> read.promise.complete(failed(NodeProblem.NODE_STOPPING.problem("this node is shutting down; ask another node"))));
+        open.forEach(read -> read.promise.complete(
+                failed(NodeProblem.NODE_STOPPING.problem("this node is shutting down; ask another node"))));
     }
 
     private static boolean collectIfExpired(Read read, long nowNanos, List<Read> expired) {

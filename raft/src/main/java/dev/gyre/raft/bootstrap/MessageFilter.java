@@ -326,9 +326,7 @@ public final class MessageFilter {
 
     /** Returns why this node cannot serve, even if the group has a leader. */
     public Optional<Problem> obstacle() {
-        return refusal()
-                .or(guard::problem)
-                .or(() -> decodingProblem);
+        return refusal().or(guard::problem).or(() -> decodingProblem);
     }
 
     /** Returns the conditions that need an operator's attention. */

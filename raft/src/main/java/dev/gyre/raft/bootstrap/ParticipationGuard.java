@@ -211,7 +211,8 @@ public final class ParticipationGuard {
     Optional<Problem> refusal() {
         var open = inquiry;
         if (open != null && isOldCopy) {
-            return Optional.of(RaftProblem.OUTDATED_FOLDER.problem(self + " was started on an old copy of its folder and is recovering; ask another node"));
+            return Optional.of(RaftProblem.OUTDATED_FOLDER.problem(
+                    self + " was started on an old copy of its folder and is recovering; ask another node"));
         }
         boolean isMember = open == null
                 ? !isRemoved && !roster.excludesSelf()
@@ -220,13 +221,15 @@ public final class ParticipationGuard {
                         .all()
                         .contains(self);
         if (awaitsCluster()) {
-            return Optional.of(RaftProblem.CLUSTER_NOT_FOUND.problem(self + " has no log, and has found no running member of the group \"" + options.group()
-                    + "\". Start the other nodes. For the first start of a new cluster, use --cluster-state new"));
+            return Optional.of(
+                    RaftProblem.CLUSTER_NOT_FOUND.problem(
+                            self + " has no log, and has found no running member of the group \"" + options.group()
+                                    + "\". Start the other nodes. For the first start of a new cluster, use --cluster-state new"));
         }
         return isMember
                 ? foundingProblem()
-                : Optional.of(RaftProblem.NOT_A_MEMBER.problem(self + " is not a member of the group \"" + options.group()
-                        + "\": it was removed, or has not been added yet; ask another node"));
+                : Optional.of(RaftProblem.NOT_A_MEMBER.problem(self + " is not a member of the group \""
+                        + options.group() + "\": it was removed, or has not been added yet; ask another node"));
     }
 
     /** Returns why this node has not founded the group in the usual time, if its rule is the reason. */
@@ -235,8 +238,8 @@ public final class ParticipationGuard {
             return Optional.empty();
         }
         return inquiry.foundingObstacle()
-                .map(obstacle -> RaftProblem.FOUNDING_BLOCKED.problem(self + " has no log of the group \"" + options.group()
-                        + "\", and cannot tell whether it is new: " + obstacle));
+                .map(obstacle -> RaftProblem.FOUNDING_BLOCKED.problem(self + " has no log of the group \""
+                        + options.group() + "\", and cannot tell whether it is new: " + obstacle));
     }
 
     /** Returns whether this node was told that the group exists, and has waited in vain for a sign of it. */
@@ -253,8 +256,9 @@ public final class ParticipationGuard {
         if (clusterState == ClusterState.NEW
                 && !wasEmpty
                 && options.durability().isDurable()) {
-            problems.add(RaftProblem.CLUSTER_STATE_STILL_NEW.problem(self + " was restarted with --cluster-state new, so it would found a second group if it lost"
-                    + " its folder. Change that to --cluster-state existing"));
+            problems.add(RaftProblem.CLUSTER_STATE_STILL_NEW.problem(
+                    self + " was restarted with --cluster-state new, so it would found a second group if it lost"
+                            + " its folder. Change that to --cluster-state existing"));
         }
         return problems;
     }
@@ -268,8 +272,8 @@ public final class ParticipationGuard {
         var cause = isOldCopy ? " was started on an old copy of its folder" : " was started on an empty folder";
         return Optional.ofNullable(inquiry)
                 .flatMap(InquiryTracker::obstacle)
-                .map(obstacle ->
-                        kind.problem(self + cause + ", and does not vote until the members have accounted for it: " + obstacle))
+                .map(obstacle -> kind.problem(
+                        self + cause + ", and does not vote until the members have accounted for it: " + obstacle))
                 .or(this::foundingProblem);
     }
 

@@ -237,10 +237,11 @@ final class RosterManager {
     void truncatedFrom(long index) {
         if (index > 0 && index <= committedIndex) {
             problem = Optional.of(
-                    RaftProblem.COMMITTED_ENTRIES_LOST.problem(node.nodeId() + " has DISCARDED THE COMMITTED ENTRIES " + index + " to "
-                            + committedIndex
-                            + ", because the leader has others in their place. Acknowledged writes are lost."
-                            + " Probably a node was started on an old copy of its folder. Restarting this node clears this report"));
+                    RaftProblem.COMMITTED_ENTRIES_LOST.problem(
+                            node.nodeId() + " has DISCARDED THE COMMITTED ENTRIES " + index + " to "
+                                    + committedIndex
+                                    + ", because the leader has others in their place. Acknowledged writes are lost."
+                                    + " Probably a node was started on an old copy of its folder. Restarting this node clears this report"));
             log.error("{} {}: {}", node.nodeId(), options.group(), problem.get());
             committedIndex = index - 1;
         }

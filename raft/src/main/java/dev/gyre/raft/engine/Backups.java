@@ -81,12 +81,14 @@ final class Backups {
         if (found == null) {
             throw new RpcError(
                     ErrorCode.PRECONDITION_FAILED,
-                    RaftProblem.BACKUP_INTERRUPTED.problem(node.nodeId() + " does not have backup " + id + " (any more): start a new one"));
+                    RaftProblem.BACKUP_INTERRUPTED.problem(
+                            node.nodeId() + " does not have backup " + id + " (any more): start a new one"));
         }
         if (offset < 0 || offset >= found.backup.size) {
             throw new RpcError(
                     ErrorCode.PRECONDITION_FAILED,
-                    RaftProblem.BACKUP_INTERRUPTED.problem("offset " + offset + " is outside the backup of " + found.backup.size + " bytes"));
+                    RaftProblem.BACKUP_INTERRUPTED.problem(
+                            "offset " + offset + " is outside the backup of " + found.backup.size + " bytes"));
         }
         found.expiry.reset();
         open.putLast(id, new Open(found.backup, found.expiry, node.nowNanos()));
@@ -115,7 +117,8 @@ final class Backups {
         if (oldest == null || node.nowNanos() - oldest.getValue().usedNanos < ABANDONED_NANOS) {
             throw new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    RaftProblem.GROUP_BUSY.problem(node.nodeId() + " is already serving " + MAX_OPEN + " backups: try again, or ask another node"));
+                    RaftProblem.GROUP_BUSY.problem(node.nodeId() + " is already serving " + MAX_OPEN
+                            + " backups: try again, or ask another node"));
         }
         close(oldest.getKey());
     }
@@ -172,7 +175,9 @@ final class Backups {
         var promise = new Promise<T>();
         Consumer<Attempt<T>> complete = result -> promise.complete(result.failure()
                 .map(failure -> Outcome.<T>of(new RpcError(
-                        ErrorCode.ABORT, RaftProblem.BACKUP_INTERRUPTED.problem(node.nodeId() + " cannot take the backup: " + Attempt.describe(failure)))))
+                        ErrorCode.ABORT,
+                        RaftProblem.BACKUP_INTERRUPTED.problem(
+                                node.nodeId() + " cannot take the backup: " + Attempt.describe(failure)))))
                 .orElseGet(() -> new Outcome.Ok<>(result.get())));
         Background.run(node, work, complete);
         return node.guarded(promise);

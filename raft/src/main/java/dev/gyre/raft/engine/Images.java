@@ -94,8 +94,8 @@ final class Images {
 
     private void encoded(StateHolder.Captured captured, Attempt<State.Image> result) {
         problem = result.failure()
-                .map(failure ->
-                        RaftProblem.STATE_NOT_ENCODABLE.problem("no snapshot or backup can be taken, so the log keeps growing: " + Attempt.describe(failure)));
+                .map(failure -> RaftProblem.STATE_NOT_ENCODABLE.problem(
+                        "no snapshot or backup can be taken, so the log keeps growing: " + Attempt.describe(failure)));
         if (problem.isPresent()) {
             finish(Outcome.of(new RpcError(ErrorCode.ABORT, problem.get())));
             return;

@@ -163,16 +163,18 @@ final class Restores {
     private void requireRoom(long sizeBytes) {
         boolean isOnHeap = holder.folder().isEmpty();
         if (!quota.allowsRestoring(sizeBytes) || (isOnHeap && sizeBytes > node.memoryBytes() / 2)) {
-            throw refusal(RaftProblem.STATE_QUOTA_EXCEEDED.problem("the backup needs at least " + sizeBytes + " bytes, which is too much for the state quota or"
-                    + " the heap of " + node.nodeId() + ": restart it with a larger " + ReplicaFlags.STATE_QUOTA
-                    + " and heap"));
+            throw refusal(RaftProblem.STATE_QUOTA_EXCEEDED.problem(
+                    "the backup needs at least " + sizeBytes + " bytes, which is too much for the state quota or"
+                            + " the heap of " + node.nodeId() + ": restart it with a larger " + ReplicaFlags.STATE_QUOTA
+                            + " and heap"));
         }
     }
 
     /** Returns a promise of the size of the state in an upload. */
     private Promise<Long> verify(Upload complete) {
         if (complete.received() < complete.size()) {
-            throw refusal(RaftProblem.BACKUP_UNREADABLE.problem("only " + complete.received() + " of " + complete.size() + " bytes have been uploaded"));
+            throw refusal(RaftProblem.BACKUP_UNREADABLE.problem(
+                    "only " + complete.received() + " of " + complete.size() + " bytes have been uploaded"));
         }
         if (verification.isDone() || verifiedId != complete.id()) {
             var result = new Promise<Long>();
@@ -189,7 +191,8 @@ final class Restores {
     }
 
     private RpcError unreadable(Throwable failure) {
-        return refusal(RaftProblem.BACKUP_UNREADABLE.problem(node.nodeId() + " cannot read the backup, which is damaged or belongs to another service: "
+        return refusal(RaftProblem.BACKUP_UNREADABLE.problem(node.nodeId()
+                + " cannot read the backup, which is damaged or belongs to another service: "
                 + (failure instanceof IllegalArgumentException ? failure.getMessage() : Attempt.describe(failure))));
     }
 
@@ -215,7 +218,8 @@ final class Restores {
 
     private static void requireConsent(String member, Outcome<Admin> reply, boolean isProbe) {
         if (reply instanceof Outcome.Failed<Admin>(var error) && error.code().equals(ErrorCode.NOT_SUPPORTED)) {
-            throw refusal(RaftProblem.MEMBER_OUTDATED.problem(member + " runs a release that cannot restore: upgrade all members first"));
+            throw refusal(RaftProblem.MEMBER_OUTDATED.problem(
+                    member + " runs a release that cannot restore: upgrade all members first"));
         }
         if (reply instanceof Outcome.Failed<Admin>(var error) && error.code().equals(ErrorCode.PRECONDITION_FAILED)) {
             throw error;
@@ -223,13 +227,15 @@ final class Restores {
         if (isProbe && !(reply instanceof Outcome.Ok)) {
             throw new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    RaftProblem.MEMBER_SILENT.problem("a restore needs every member, but " + member + " does not answer: start it, or remove it"));
+                    RaftProblem.MEMBER_SILENT.problem("a restore needs every member, but " + member
+                            + " does not answer: start it, or remove it"));
         }
     }
 
     private Promise<Control.Result> propose(Control control) {
         if (proposed == MAX_PROPOSED) {
-            return Promises.unavailable(RaftProblem.GROUP_BUSY.problem(MAX_PROPOSED + " steps of a restore are waiting"));
+            return Promises.unavailable(
+                    RaftProblem.GROUP_BUSY.problem(MAX_PROPOSED + " steps of a restore are waiting"));
         }
         proposed++;
         var result = proposer.apply(control);
@@ -266,7 +272,9 @@ final class Restores {
 
     Optional<Problem> problem() {
         return holder.upload()
-                .map(upload -> RaftProblem.RESTORE_IN_PROGRESS.problem("a restore is in progress (" + upload.received() + " of " + upload.size()
-                        + " bytes uploaded). It will replace the state, including the writes that are made until then"));
+                .map(
+                        upload -> RaftProblem.RESTORE_IN_PROGRESS.problem(
+                                "a restore is in progress (" + upload.received() + " of " + upload.size()
+                                        + " bytes uploaded). It will replace the state, including the writes that are made until then"));
     }
 }

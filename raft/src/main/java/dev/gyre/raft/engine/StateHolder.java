@@ -81,7 +81,9 @@ final class StateHolder {
 
     /** Returns why the state must be neither read nor stored for now, if that is so. */
     Optional<Problem> obstacle() {
-        return isRewinding ? Optional.of(RaftProblem.MACHINE_HALTED.problem("the state machine is being rolled back")) : state.obstacle();
+        return isRewinding
+                ? Optional.of(RaftProblem.MACHINE_HALTED.problem("the state machine is being rolled back"))
+                : state.obstacle();
     }
 
     /** Throws an error after which the request may be repeated, if there is an {@link #obstacle}. */
@@ -136,8 +138,9 @@ final class StateHolder {
     static RpcError notInProgress(long id) {
         return new RpcError(
                 ErrorCode.PRECONDITION_FAILED,
-                RaftProblem.RESTORE_NOT_IN_PROGRESS.problem("restore " + id + " is not in progress: it has expired, has been replaced by another, or has"
-                        + " already been applied"));
+                RaftProblem.RESTORE_NOT_IN_PROGRESS.problem(
+                        "restore " + id + " is not in progress: it has expired, has been replaced by another, or has"
+                                + " already been applied"));
     }
 
     /** If the backup cannot be read here although it was verified elsewhere, this throws and so stops the node. */
@@ -212,7 +215,9 @@ final class StateHolder {
     Captured backup() throws IOException {
         requireAvailable();
         if (logIndex == 0 && state instanceof State.OnDisk) { // it has no commit of which to take a checkpoint
-            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_STARTING.problem("the group has not applied its first entry yet"));
+            throw new RpcError(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                    RaftProblem.GROUP_STARTING.problem("the group has not applied its first entry yet"));
         }
         commit(0);
         return new Captured(logIndex, state.backup(), quota.mark());

@@ -111,7 +111,8 @@ public final class StateQuota {
             if (isResting()) {
                 throw new RpcError(
                         ErrorCode.TEMPORARILY_UNAVAILABLE,
-                        RaftProblem.STATE_QUOTA_EXCEEDED.problem("the state exceeded its quota, and will be measured again shortly: retry"));
+                        RaftProblem.STATE_QUOTA_EXCEEDED.problem(
+                                "the state exceeded its quota, and will be measured again shortly: retry"));
             }
             measure();
         }
@@ -212,9 +213,10 @@ public final class StateQuota {
     }
 
     private Problem explanation() {
-        return RaftProblem.STATE_QUOTA_EXCEEDED.problem("the state takes " + sizeBytes + " bytes, which exceeds the quota of " + limitBytes
-                + " bytes, so requests that add to it are refused. Delete data, or restart the nodes with a larger "
-                + ReplicaFlags.STATE_QUOTA + " and heap");
+        return RaftProblem.STATE_QUOTA_EXCEEDED.problem(
+                "the state takes " + sizeBytes + " bytes, which exceeds the quota of " + limitBytes
+                        + " bytes, so requests that add to it are refused. Delete data, or restart the nodes with a larger "
+                        + ReplicaFlags.STATE_QUOTA + " and heap");
     }
 
     private boolean isResting() {
@@ -227,8 +229,8 @@ public final class StateQuota {
         var result = Attempt.of(meter);
         measured(result.failure().isPresent() ? 0 : result.get());
         defect = result.failure()
-                .map(failure ->
-                        RaftProblem.STATE_NOT_MEASURABLE.problem("the state cannot be measured, so its quota is not enforced: " + Attempt.describe(failure)));
+                .map(failure -> RaftProblem.STATE_NOT_MEASURABLE.problem(
+                        "the state cannot be measured, so its quota is not enforced: " + Attempt.describe(failure)));
 
         long endNanos = clockNanos.getAsLong();
         long measuringNanos = endNanos - startNanos;

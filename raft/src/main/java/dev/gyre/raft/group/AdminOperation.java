@@ -23,7 +23,8 @@ final class AdminOperation<T> {
     /** Returns the promise for a request, given the core's answer. There is no answer before the start. */
     Promise<T> track(T wanted, Optional<Answer> answer) {
         if (answer.isEmpty()) {
-            return refused(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_STARTING.problem("the node is starting"));
+            return refused(
+                    ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_STARTING.problem("the node is starting"));
         }
         return switch (answer.get()) {
             case Answer.Started() -> {
@@ -34,9 +35,12 @@ final class AdminOperation<T> {
             case Answer.NotLeader(var leader) ->
                 refused(
                         ErrorCode.TEMPORARILY_UNAVAILABLE,
-                        leader.map(name -> RaftProblem.NOT_LEADER.problem(LeaderHint.of(name) + ": ask there")).orElse(RaftProblem.NO_LEADER.problem("no leader is known")));
-            case Answer.Overloaded(var reason) -> refused(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_CHANGE_IN_PROGRESS.problem(reason));
-            case Answer.Refused(var reason) -> refused(ErrorCode.PRECONDITION_FAILED, RaftProblem.GROUP_CHANGE_INVALID.problem(reason));
+                        leader.map(name -> RaftProblem.NOT_LEADER.problem(LeaderHint.of(name) + ": ask there"))
+                                .orElse(RaftProblem.NO_LEADER.problem("no leader is known")));
+            case Answer.Overloaded(var reason) ->
+                refused(ErrorCode.TEMPORARILY_UNAVAILABLE, RaftProblem.GROUP_CHANGE_IN_PROGRESS.problem(reason));
+            case Answer.Refused(var reason) ->
+                refused(ErrorCode.PRECONDITION_FAILED, RaftProblem.GROUP_CHANGE_INVALID.problem(reason));
             case Answer.Accepted accepted ->
                 throw new IllegalStateException("the core answered an admin operation as if it were a proposal");
         };

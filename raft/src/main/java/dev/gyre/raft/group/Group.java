@@ -371,7 +371,8 @@ public final class Group<E> implements JoiningReplica<E> {
     List<Problem> groupFindings() {
         return isStopped
                 ? List.of()
-                : Stream.concat(ownProblems().stream(), health.stalls().stream()).toList();
+                : Stream.concat(ownProblems().stream(), health.stalls().stream())
+                        .toList();
     }
 
     GroupHealth health() {
@@ -380,10 +381,12 @@ public final class Group<E> implements JoiningReplica<E> {
 
     private List<Problem> ownProblems() {
         var problems = new ArrayList<>(running == null ? List.<Problem>of() : running.filter.problems());
-        problems.addAll(membershipChanges.problems(this::liveMembers, shared.node().peers()::addressOf));
+        problems.addAll(
+                membershipChanges.problems(this::liveMembers, shared.node().peers()::addressOf));
         ignoredFields.problem().ifPresent(problems::add);
         for (var damage : logWriter.damages()) {
-            problems.add(RaftProblem.LOG_DAMAGED.problem(damage + ". The next snapshot replaces the damaged data; check the disk"));
+            problems.add(RaftProblem.LOG_DAMAGED.problem(
+                    damage + ". The next snapshot replaces the damaged data; check the disk"));
         }
         return problems;
     }
@@ -401,9 +404,11 @@ public final class Group<E> implements JoiningReplica<E> {
         var parts = running;
         var refusal = refusal();
         if (parts == null) {
-            applyQueue.add(new RaftEvent.ProposalFailed<>(value, refusal.orElse(NOT_RUNNING).text()));
+            applyQueue.add(new RaftEvent.ProposalFailed<>(
+                    value, refusal.orElse(NOT_RUNNING).text()));
         } else if (refusal.isPresent()) {
-            applyQueue.addAhead(new RaftEvent.ProposalFailed<>(value, refusal.get().text()));
+            applyQueue.addAhead(
+                    new RaftEvent.ProposalFailed<>(value, refusal.get().text()));
         } else {
             parts.proposals.propose(value, Proposer.BY_EVENTS);
         }
@@ -645,7 +650,8 @@ public final class Group<E> implements JoiningReplica<E> {
     }
 
     private Problem stoppedReason() {
-        return RaftProblem.GROUP_STOPPED.problem("the group \"" + name() + "\" has been stopped at " + loop.nodeId() + "; ask another node");
+        return RaftProblem.GROUP_STOPPED.problem(
+                "the group \"" + name() + "\" has been stopped at " + loop.nodeId() + "; ask another node");
     }
 
     // ---- messages
@@ -861,8 +867,10 @@ public final class Group<E> implements JoiningReplica<E> {
             if (metrics.isExported()) {
                 metrics.updateGauges(status(), hearsLeader);
             }
-            var obstacle =
-                    filter.obstacle().or(() -> hearsLeader ? Optional.empty() : Optional.of(RaftProblem.NO_LEADER.problem("no leader is known")));
+            var obstacle = filter.obstacle()
+                    .or(() -> hearsLeader
+                            ? Optional.empty()
+                            : Optional.of(RaftProblem.NO_LEADER.problem("no leader is known")));
             readiness.update(obstacle, applyQueue.appliedIndex(), loop.nowNanos());
         }
     }
@@ -1143,7 +1151,9 @@ public final class Group<E> implements JoiningReplica<E> {
 
         @Override
         public Optional<PendingChange> inherited() {
-            return isRunning() && leadership.role() == RoleName.LEADER && !running().core.isChangingMembers()
+            return isRunning()
+                            && leadership.role() == RoleName.LEADER
+                            && !running().core.isChangingMembers()
                     ? running().filter.inheritedChange()
                     : Optional.empty();
         }

@@ -37,7 +37,9 @@ public final class MembershipEditor {
         }
         return change(members -> {
             if (members.voters().contains(id)) {
-                throw new RpcError(ErrorCode.PRECONDITION_FAILED, RaftProblem.ALREADY_A_MEMBER.problem(id + " is already a member"));
+                throw new RpcError(
+                        ErrorCode.PRECONDITION_FAILED,
+                        RaftProblem.ALREADY_A_MEMBER.problem(id + " is already a member"));
             }
             address.ifPresent(at -> node.peers().introduce(id, at));
             var voters = new ArrayList<>(members.voters());
@@ -55,7 +57,8 @@ public final class MembershipEditor {
         return change(members -> {
             if (!members.all().contains(id)) {
                 throw new RpcError(
-                        ErrorCode.PRECONDITION_FAILED, RaftProblem.NOT_A_MEMBER.problem(id + " is not a member; the members are " + members.all()));
+                        ErrorCode.PRECONDITION_FAILED,
+                        RaftProblem.NOT_A_MEMBER.problem(id + " is not a member; the members are " + members.all()));
             }
             return new Membership(without(members.voters(), id), List.of(), without(members.learners(), id));
         });
@@ -81,7 +84,8 @@ public final class MembershipEditor {
         if (!members.isSettled() || members.latest().isJoint()) {
             return failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    RaftProblem.GROUP_CHANGE_IN_PROGRESS.problem("another membership change is in progress; try again when it has finished"));
+                    RaftProblem.GROUP_CHANGE_IN_PROGRESS.problem(
+                            "another membership change is in progress; try again when it has finished"));
         }
         try {
             return submit(edit.apply(members.latest()));

@@ -76,7 +76,9 @@ final class Drainer {
             liveness.setDraining(false);
             announceTimer.reset(Duration.ZERO);
             checkTimer.cancel();
-            fail(ErrorCode.ABORT, RaftProblem.GROUP_CHANGE_ABORTED.problem("the drain of " + loop.nodeId() + " was cancelled"));
+            fail(
+                    ErrorCode.ABORT,
+                    RaftProblem.GROUP_CHANGE_ABORTED.problem("the drain of " + loop.nodeId() + " was cancelled"));
         }
     }
 
@@ -132,13 +134,15 @@ final class Drainer {
         } else if (remaining.stream().allMatch(Drainer::hasOneVoter)) {
             fail(
                     ErrorCode.PRECONDITION_FAILED,
-                    RaftProblem.GROUP_CHANGE_INVALID.problem(loop.nodeId() + " is the only voter of " + describe(remaining)
-                            + ", and remains the leader. Add another voter, and it will hand over"));
+                    RaftProblem.GROUP_CHANGE_INVALID.problem(
+                            loop.nodeId() + " is the only voter of " + describe(remaining)
+                                    + ", and remains the leader. Add another voter, and it will hand over"));
         } else if (remaining.stream().allMatch(this::isOverdue)) {
             fail(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    RaftProblem.GROUP_CHANGE_ABORTED.problem(loop.nodeId() + " could not hand over " + describe(remaining)
-                            + ", and keeps trying. Check that another voter is running and is not draining"));
+                    RaftProblem.GROUP_CHANGE_ABORTED.problem(
+                            loop.nodeId() + " could not hand over " + describe(remaining)
+                                    + ", and keeps trying. Check that another voter is running and is not draining"));
         }
     }
 

@@ -1,12 +1,10 @@
 package dev.gyre.raft.node;
 
 import dev.gyre.core.config.Given;
+import dev.gyre.core.config.InvalidSetting;
 import dev.gyre.core.config.Setting;
 import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.config.Values;
-import dev.gyre.core.host.Flags;
-import dev.gyre.core.config.InvalidSetting;
-import dev.gyre.core.config.ServiceArguments;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
@@ -17,7 +15,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
-import java.util.regex.Pattern;
 
 /** The settings with which an operator overrides the options of all groups of a node. */
 final class RaftFlags {
@@ -46,7 +43,8 @@ final class RaftFlags {
                 .filter(join -> join.value().equals("true") && join.source() != Given.Source.VARIABLE)
                 .isPresent();
         if (clusterState == ClusterState.NEW && isJoining) {
-            throw new InvalidSetting(values.origin(Setting.CLUSTER_STATE) + " new contradicts " + values.origin(Setting.JOIN) + ": remove one of them");
+            throw new InvalidSetting(values.origin(Setting.CLUSTER_STATE) + " new contradicts "
+                    + values.origin(Setting.JOIN) + ": remove one of them");
         }
         values.report(Setting.CLUSTER_STATE, stated, Optional.empty());
     }
@@ -83,7 +81,10 @@ final class RaftFlags {
                 : options.settings(new RaftSettings(
                                 timing, settings.limits(), settings.compaction(), settings.leaseDrift()))
                         .proposals(new RaftOptions.Proposing(timeout, proposals.waitingMax(), proposals.isForwarded()));
-        report("the group " + result.group(), result.settings().timing(), result.proposals().timeout());
+        report(
+                "the group " + result.group(),
+                result.settings().timing(),
+                result.proposals().timeout());
         return result;
     }
 
@@ -96,12 +97,20 @@ final class RaftFlags {
             values.reportDerived(Setting.RAFT_REQUEST_TIMEOUT, group, timeout, Setting.RAFT_ELECTION_TIMEOUT);
         } else {
             report(Setting.RAFT_HEARTBEAT, group, timing, Timing::heartbeatIntervalNanos);
-            values.report(Setting.RAFT_REQUEST_TIMEOUT, group, timeout, RaftOptions.Proposing.defaults().timeout());
+            values.report(
+                    Setting.RAFT_REQUEST_TIMEOUT,
+                    group,
+                    timeout,
+                    RaftOptions.Proposing.defaults().timeout());
         }
     }
 
     private void report(Setting setting, String group, Timing timing, ToLongFunction<Timing> nanos) {
-        values.report(setting, group, Duration.ofNanos(nanos.applyAsLong(timing)), Duration.ofNanos(nanos.applyAsLong(Timing.defaults())));
+        values.report(
+                setting,
+                group,
+                Duration.ofNanos(nanos.applyAsLong(timing)),
+                Duration.ofNanos(nanos.applyAsLong(Timing.defaults())));
     }
 
     private Timing applyTo(Timing timing) {
@@ -113,8 +122,9 @@ final class RaftFlags {
                                 ? min / HEARTBEATS_PER_ELECTION_TIMEOUT
                                 : timing.heartbeatIntervalNanos());
         if (interval > min / 3) {
-            throw new InvalidSetting(values.origin(Setting.RAFT_HEARTBEAT) + " must be at most a third of the election timeout of "
-                    + TimeUnit.NANOSECONDS.toMillis(min) + " ms: lower it, or raise " + values.origin(Setting.RAFT_ELECTION_TIMEOUT));
+            throw new InvalidSetting(values.origin(Setting.RAFT_HEARTBEAT)
+                    + " must be at most a third of the election timeout of " + TimeUnit.NANOSECONDS.toMillis(min)
+                    + " ms: lower it, or raise " + values.origin(Setting.RAFT_ELECTION_TIMEOUT));
         }
         return new Timing(
                 min,

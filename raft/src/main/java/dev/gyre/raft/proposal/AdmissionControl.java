@@ -94,9 +94,10 @@ public final class AdmissionControl {
             return Optional.empty();
         }
         refusedCount++;
-        var reason = RaftProblem.CATCHING_UP.problem(loop.nodeId() + " is behind with applying: " + backlog.unappliedEntries()
-                + " committed entries are waiting, the oldest for " + millis(lag)
-                + " ms. Nothing was done; ask another node or retry later");
+        var reason = RaftProblem.CATCHING_UP.problem(
+                loop.nodeId() + " is behind with applying: " + backlog.unappliedEntries()
+                        + " committed entries are waiting, the oldest for " + millis(lag)
+                        + " ms. Nothing was done; ask another node or retry later");
         if (!isBehind) {
             isBehind = true;
             behindSinceNanos = loop.nowNanos();
@@ -165,8 +166,9 @@ public final class AdmissionControl {
         long missing = missingEntries();
         return missing == 0
                 ? RaftProblem.NO_LEADER.problem("no leader has confirmed the read in time")
-                : RaftProblem.CATCHING_UP.problem(loop.nodeId() + " is behind: it has applied up to entry " + backlog.appliedIndex() + ", and "
-                        + missing + " more are committed. Ask another node or retry later");
+                : RaftProblem.CATCHING_UP.problem(
+                        loop.nodeId() + " is behind: it has applied up to entry " + backlog.appliedIndex() + ", and "
+                                + missing + " more are committed. Ask another node or retry later");
     }
 
     private long missingEntries() {

@@ -175,8 +175,9 @@ public final class ProposalRouter<E> {
     }
 
     private static Problem tooLarge(int bytes, int max) {
-        return RaftProblem.ENTRY_TOO_LARGE.problem("the entry is too large: it has " + bytes + " bytes, but the limit is " + max
-                + ". Split it, or store it elsewhere and propose a reference to it");
+        return RaftProblem.ENTRY_TOO_LARGE.problem(
+                "the entry is too large: it has " + bytes + " bytes, but the limit is " + max
+                        + ". Split it, or store it elsewhere and propose a reference to it");
     }
 
     private Optional<Problem> refusal(long nowNanos) {
@@ -184,7 +185,8 @@ public final class ProposalRouter<E> {
             return Optional.of(NodeProblem.NODE_STOPPING.problem(shuttingDown()));
         }
         if (open.count() >= options.proposals().waitingMax()) {
-            return Optional.of(RaftProblem.GROUP_BUSY.problem(open.count() + " proposals are already waiting, which is the limit; retry later"));
+            return Optional.of(RaftProblem.GROUP_BUSY.problem(
+                    open.count() + " proposals are already waiting, which is the limit; retry later"));
         }
         var refusal = open.count() < PROBES_MAX ? Optional.<Problem>empty() : unresponsiveLeader(nowNanos);
         return refusal.isPresent() ? refusal : admission.refusal();
@@ -200,8 +202,8 @@ public final class ProposalRouter<E> {
         long age = nowNanos - (oldest.deadlineNanos - timeoutNanos);
         return age < timeoutNanos / UNRESPONSIVE_DIVISOR
                 ? Optional.empty()
-                : Optional.of(RaftProblem.GROUP_BUSY.problem(open.count() + " proposals are waiting, the oldest for " + age / 1_000_000
-                        + " ms; retry later"));
+                : Optional.of(RaftProblem.GROUP_BUSY.problem(open.count() + " proposals are waiting, the oldest for "
+                        + age / 1_000_000 + " ms; retry later"));
     }
 
     /** Refuses all further proposals, because the node is shutting down. */
@@ -261,7 +263,10 @@ public final class ProposalRouter<E> {
             queue = new ArrayDeque<>();
             append(flushed, append);
         } else if (!options.proposals().isForwarded()) {
-            failQueued(leadership.leader().map(leader -> RaftProblem.NOT_LEADER.problem(LeaderHint.of(leader))).orElse(RaftProblem.NO_LEADER.problem("no leader is known")));
+            failQueued(leadership
+                    .leader()
+                    .map(leader -> RaftProblem.NOT_LEADER.problem(LeaderHint.of(leader)))
+                    .orElse(RaftProblem.NO_LEADER.problem("no leader is known")));
         } else if (leadership.leader().isPresent()) {
             forward(leadership.leader().get(), leadership.term());
         }
@@ -274,7 +279,8 @@ public final class ProposalRouter<E> {
                 case Answer.Accepted(long term, long first, long last) -> appended(batch, term, first);
                 case Answer.Overloaded(var reason) -> refused(batch, RaftProblem.GROUP_BUSY.problem(reason));
                 case Answer.Refused(var reason) -> refused(batch, RaftProblem.ENTRY_TOO_LARGE.problem(reason));
-                case Answer.NotLeader(var leader) -> refused(batch, RaftProblem.NOT_LEADER.problem("leadership was lost"));
+                case Answer.NotLeader(var leader) ->
+                    refused(batch, RaftProblem.NOT_LEADER.problem("leadership was lost"));
                 case Answer.Started() ->
                     throw new IllegalStateException("the core answered a proposal as if it were a membership change");
             }
@@ -378,7 +384,10 @@ public final class ProposalRouter<E> {
                 queue.addAll(fresh);
             }
         } else if (deduplicator.neverLed(forward.term(), leadership.term())) {
-            sendFailure(from, ticketsOf(proposals), RaftProblem.NOT_LEADER.problem(self + " is not the leader of term " + forward.term()));
+            sendFailure(
+                    from,
+                    ticketsOf(proposals),
+                    RaftProblem.NOT_LEADER.problem(self + " is not the leader of term " + forward.term()));
         } else if (deduplicator.hasLed(forward.term())) {
             var late = deduplicator.fresh(from, forward.life(), proposals);
             sendFailure(from, ticketsOf(late), deposed());
@@ -477,7 +486,10 @@ public final class ProposalRouter<E> {
     public void abandonSkipped() {
         open.closeIf(
                 one -> one.mayBeInSnapshot,
-                skipped -> reportAhead(skipped.proposer, new RaftEvent.ProposalUnknown<>(skipped.value, SKIPPED), RaftProblem.CATCHING_UP));
+                skipped -> reportAhead(
+                        skipped.proposer,
+                        new RaftEvent.ProposalUnknown<>(skipped.value, SKIPPED),
+                        RaftProblem.CATCHING_UP));
     }
 
     /** Handles a notice of the core. */

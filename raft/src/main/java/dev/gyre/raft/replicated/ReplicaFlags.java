@@ -7,9 +7,7 @@ import dev.gyre.core.config.Setting;
 import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.config.Values;
 import dev.gyre.core.host.Flags;
-import dev.gyre.core.config.ServiceArguments;
 import java.util.List;
-import java.util.OptionalLong;
 
 /**
  * The flags that every {@code Replica} and {@link ReplicatedNode} reads. Like all settings, they can also be variables
@@ -107,7 +105,8 @@ public final class ReplicaFlags {
      */
     @Internal
     public long quotaOr(long programBytes, long defaultBytes) {
-        long bytes = values.read(Setting.STATE_QUOTA, text -> Values.size("the value", text)).orElse(programBytes);
+        long bytes = values.read(Setting.STATE_QUOTA, text -> Values.size("the value", text))
+                .orElse(programBytes);
         values.report(Setting.STATE_QUOTA, bytes, defaultBytes);
         return bytes == 0 ? Long.MAX_VALUE : bytes;
     }

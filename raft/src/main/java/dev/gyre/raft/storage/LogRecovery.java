@@ -235,12 +235,11 @@ final class LogRecovery<E> implements SegmentScanner.Visitor {
 
     static String withAdvice(String damage) {
         return damage + ". Nothing was changed. If the file is damaged and other members have the data,"
-                        + " start this node on an empty folder. Otherwise restore a backup into an empty group";
+                + " start this node on an empty folder. Otherwise restore a backup into an empty group";
     }
 
     private static StorageException refused(Storage storage, String name, long offset, String what) {
-        return new StorageException(
-                StorageException.Kind.CORRUPT, describe(storage, name, offset, what));
+        return new StorageException(StorageException.Kind.CORRUPT, describe(storage, name, offset, what));
     }
 
     static String describe(Storage storage, String name, long offset, String what) {

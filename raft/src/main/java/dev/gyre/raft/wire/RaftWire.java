@@ -239,7 +239,11 @@ public sealed interface RaftWire {
      * @param tickets the tickets that the origin gave to the proposals
      * @param problem the code of the reason; null from a release before 0.4.0
      */
-    record RaftForwardFailed(String group, List<Long> tickets, String reason, @Nullable String problem) implements OfGroup {
+    record RaftForwardFailed(
+            String group,
+            List<Long> tickets,
+            String reason,
+            @Nullable String problem) implements OfGroup {
         public Problem toProblem() {
             return problem == null ? Problem.unclassified(reason) : new Problem(problem, reason);
         }

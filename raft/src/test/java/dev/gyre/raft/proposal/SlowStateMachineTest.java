@@ -135,8 +135,7 @@ class SlowStateMachineTest {
             turn();
         }
         assertThat(admission.refusal())
-                .hasValueSatisfying(why -> assertThat(why)
-                        .asString().contains("[catching-up]", "n2", " 20"));
+                .hasValueSatisfying(why -> assertThat(why).asString().contains("[catching-up]", "n2", " 20"));
         assertThat(admission.load().lag().toMillis()).isBetween(200L, 210L);
         assertThat(admission.load().refused()).isEqualTo(1);
         do {
@@ -165,8 +164,7 @@ class SlowStateMachineTest {
         turn();
         admission.observe(new RaftWire.RaftAppend(
                 "raft", 1, new Position(10, 1), 5_010, Entries.of(List.of(), OPTIONS.codec()), null, null));
-        assertThat(admission.readTimeoutReason())
-                .asString().contains("[catching-up]", "10", "5000");
+        assertThat(admission.readTimeoutReason()).asString().contains("[catching-up]", "10", "5000");
     }
 
     @Test

@@ -442,7 +442,8 @@ class AdminTest {
             Consumer<Outcome<Admin>> record = reply -> ids.add(((Admin.BackupOk) reply.orThrow()).backup());
             operator.ask("n0", () -> new Admin.Backup(0, 0), record);
             operator.ask("n0", () -> new Admin.Backup(0, 0), record);
-            operator.ask("n0", () -> new Admin.Backup(0, 0), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "[group-busy]"));
+            operator.ask(
+                    "n0", () -> new Admin.Backup(0, 0), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "[group-busy]"));
             operator.ask("n0", () -> new Admin.Backup(ids.getFirst(), 1 << 20), Outcome::orThrow);
             operator.ask("n0", () -> new Admin.Backup(0, 0), record);
             operator.pause(Duration.ofSeconds(6)); // both clients have given up
@@ -546,19 +547,26 @@ class AdminTest {
         var mixed = calm().<Msg, RaftEvent<Command<Msg>>>running(
                         Msg.class, node -> node.nodeId().equals("n2") ? earlierRelease(node) : replica(node));
         run(mixed, operator -> {
-            operator.ask("n0", () -> beginOf(BACKUP), refused(ErrorCode.PRECONDITION_FAILED, "[member-outdated]", "n2"));
+            operator.ask(
+                    "n0", () -> beginOf(BACKUP), refused(ErrorCode.PRECONDITION_FAILED, "[member-outdated]", "n2"));
             operator.ask(
                     "n0",
                     () -> new Admin.RestorePart(1, 0, new byte[1]),
                     refused(ErrorCode.PRECONDITION_FAILED, "[restore-not-in-progress]"));
             operator.maintain(
-                    "n0", new Maintenance.Drain("n2"), refused(ErrorCode.PRECONDITION_FAILED, "[member-outdated]", "n2"));
+                    "n0",
+                    new Maintenance.Drain("n2"),
+                    refused(ErrorCode.PRECONDITION_FAILED, "[member-outdated]", "n2"));
             operator.lead("n0");
             operator.ask("n0", () -> new Admin.Transfer("n2"), Outcome::orThrow);
-            operator.ask("n0", () -> new Admin.Transfer("n1"), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "[not-leader]", "n2 leads"));
+            operator.ask(
+                    "n0",
+                    () -> new Admin.Transfer("n1"),
+                    refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "[not-leader]", "n2 leads"));
             operator.inject(new Fault.Pause("n2"));
             operator.pause(Duration.ofSeconds(2));
-            operator.ask("n0", () -> beginOf(BACKUP), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "[member-silent]", "n2"));
+            operator.ask(
+                    "n0", () -> beginOf(BACKUP), refused(ErrorCode.TEMPORARILY_UNAVAILABLE, "[member-silent]", "n2"));
         });
     }
 
@@ -612,7 +620,8 @@ class AdminTest {
                     if (outcome instanceof Outcome.Ok) {
                         accepted.incrementAndGet();
                     } else {
-                        AdminTest.<Msg>refused(ErrorCode.ABORT, "[state-quota-exceeded]").accept(outcome);
+                        AdminTest.<Msg>refused(ErrorCode.ABORT, "[state-quota-exceeded]")
+                                .accept(outcome);
                     }
                 });
                 operator.pause(Duration.ofMillis(100));
@@ -622,7 +631,10 @@ class AdminTest {
                 assertThat(status.quotaBytes()).contains(4096L);
                 assertThat(status.problems()).anyMatch(text -> text.contains("4096"));
             });
-            operator.ask("n0", () -> beginOf(new byte[7000]), refused(ErrorCode.PRECONDITION_FAILED, "[state-quota-exceeded]"));
+            operator.ask(
+                    "n0",
+                    () -> beginOf(new byte[7000]),
+                    refused(ErrorCode.PRECONDITION_FAILED, "[state-quota-exceeded]"));
             for (var key : List.of("absent", "key0", "key1", "key2", "key3")) {
                 operator.step(() -> operator.client.call("n1", new Msg.Remove(key), TIMEOUT), Outcome::orThrow);
             }

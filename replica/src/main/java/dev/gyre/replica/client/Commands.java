@@ -147,7 +147,9 @@ final class Commands {
                 .min()
                 .ifPresent(left -> watchDeadline(now + Math.max(left, TIMEOUT_PRECISION_NANOS)));
 
-        var lastError = session != null ? session.lastError() : opening != null ? opening.lastError() : Problem.unclassified("");
+        var lastError = session != null
+                ? session.lastError()
+                : opening != null ? opening.lastError() : Problem.unclassified("");
         if (opening != null && waiting.isEmpty()) {
             opening.abandon(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, lastError));
         }

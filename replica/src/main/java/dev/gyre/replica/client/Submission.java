@@ -50,7 +50,7 @@ public abstract class Submission {
     }
 
     final void completeInDoubt(Problem reason) {
-        complete(
-                Outcome.of(new RpcError(ErrorCode.TIMEOUT, reason.prefixed("the command may or may not have been applied: "))));
+        complete(Outcome.of(
+                new RpcError(ErrorCode.TIMEOUT, reason.prefixed("the command may or may not have been applied: "))));
     }
 }

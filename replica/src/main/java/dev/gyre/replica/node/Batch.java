@@ -72,7 +72,9 @@ final class Batch<C> {
             if (commands.get(i) instanceof Command.Sent sent) {
                 try {
                     boolean isNew = decoded[i] == null;
-                    C command = isNew ? decode(sent.bytes(), request.isOrdered(), codecs, supportedVersion) : (C) decoded[i];
+                    C command = isNew
+                            ? decode(sent.bytes(), request.isOrdered(), codecs, supportedVersion)
+                            : (C) decoded[i];
                     decoded[i] = command;
                     var logged = sent;
                     if (isNew && !request.isOrdered() && codecs.commandFields().isPresent()) {

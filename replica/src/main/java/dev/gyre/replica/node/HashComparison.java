@@ -92,7 +92,8 @@ final class HashComparison {
         engine.scan("hash the state", index, storage::hash, hash -> {
             lastDuration = Duration.ofNanos(node.nowNanos() - startNanos);
             failure = hash.failure()
-                    .map(cause -> RaftProblem.STATE_NOT_HASHABLE.problem("the state cannot be hashed, so it is not compared: " + Attempt.describe(cause)));
+                    .map(cause -> RaftProblem.STATE_NOT_HASHABLE.problem(
+                            "the state cannot be hashed, so it is not compared: " + Attempt.describe(cause)));
             if (failure.isEmpty()) {
                 hash.get().ifPresent(value -> computed(index, value));
             }
@@ -146,8 +147,9 @@ final class HashComparison {
     }
 
     private static Problem describe(String member, long index) {
-        return RaftProblem.STATE_DIVERGED.problem("the state of " + member + " differs from this node's since index " + index + " at the latest. The"
-                + " machine is not deterministic, or the nodes run different programs under the same version. Correct"
-                + " the program, and replace the nodes whose state is wrong");
+        return RaftProblem.STATE_DIVERGED.problem(
+                "the state of " + member + " differs from this node's since index " + index + " at the latest. The"
+                        + " machine is not deterministic, or the nodes run different programs under the same version. Correct"
+                        + " the program, and replace the nodes whose state is wrong");
     }
 }

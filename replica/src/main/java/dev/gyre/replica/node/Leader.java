@@ -89,7 +89,8 @@ final class Leader {
         }
         return Promises.andThen(asked, census -> {
             if (!members.isMajorityWith(census.reports().keySet())) {
-                return Promises.unavailable(RaftProblem.MEMBER_SILENT.problem("most founders have not reported their versions"));
+                return Promises.unavailable(
+                        RaftProblem.MEMBER_SILENT.problem("most founders have not reported their versions"));
             }
             int version = census.commonVersion(settings.version());
             return census.outdated().isEmpty()
@@ -126,7 +127,8 @@ final class Leader {
     Promise<Wire> restore(Control control) {
         return applier.summary().isBinary()
                 ? propose(new Entry.Restore(control))
-                : Promises.unavailable(RaftProblem.MEMBER_OUTDATED.problem("the group is not yet running release 0.3.0 or later on every member"));
+                : Promises.unavailable(RaftProblem.MEMBER_OUTDATED.problem(
+                        "the group is not yet running release 0.3.0 or later on every member"));
     }
 
     /** Proposes commands that have been checked, in as few entries as their size allows. */

@@ -240,7 +240,8 @@ final class Leadership {
     /** Passes a request to another member that leads. */
     Promise<Wire> forward(Wire.Request request, boolean mayForward) {
         if (leaderId.isEmpty() || !mayForward) {
-            return Promises.unavailable(leaderId.map(id -> RaftProblem.NOT_LEADER.problem(LeaderHint.of(id))).orElseGet(this::whyNotServing));
+            return Promises.unavailable(leaderId.map(id -> RaftProblem.NOT_LEADER.problem(LeaderHint.of(id)))
+                    .orElseGet(this::whyNotServing));
         }
         var target = leaderId.get();
         var reply = new Promise<Wire>();
@@ -256,7 +257,8 @@ final class Leadership {
                 reply.complete(
                         outcome instanceof Outcome.Failed<Wire>(var error)
                                         && error.code().equals(ErrorCode.PERMISSION_DENIED)
-                                ? Promises.<Wire>unavailable(RaftProblem.NOT_A_MEMBER.problem(error.text())).outcome()
+                                ? Promises.<Wire>unavailable(RaftProblem.NOT_A_MEMBER.problem(error.text()))
+                                        .outcome()
                                 : outcome);
             }
         });

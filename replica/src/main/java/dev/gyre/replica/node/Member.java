@@ -309,8 +309,9 @@ public final class Member<C, R, S extends Machine<C, R>> {
         problems.addAll(engine.problems());
         problems.addAll(hashes.problems());
         if (summary.areSessionsFull()) {
-            problems.add(RaftProblem.SESSIONS_FULL.problem("the group has " + summary.sessions() + " sessions, so each new client evicts the longest idle"
-                    + " one. Close clients that are no longer needed, or shorten the session timeout"));
+            problems.add(RaftProblem.SESSIONS_FULL.problem(
+                    "the group has " + summary.sessions() + " sessions, so each new client evicts the longest idle"
+                            + " one. Close clients that are no longer needed, or shorten the session timeout"));
         }
         return problems;
     }

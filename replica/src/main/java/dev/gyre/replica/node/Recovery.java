@@ -160,13 +160,14 @@ final class Recovery {
 
     /** Returns what an operator has to know while the machine is halted. */
     Optional<Problem> problem() {
-        return failure.map(cause -> cause.code().problem("the machine of " + node.nodeId() + " has halted at index "
-                + cause.call().logIndex()
-                + ", because " + cause.description()
-                + ". If the group has not gone on within seconds, run a program that can apply the command, or"
-                + " have the group refuse it with \"raft-admin refuse "
-                + cause.call().logIndex() + groupFlag
-                + "\". That undoes the command even if a client has been told that it succeeded"));
+        return failure.map(cause -> cause.code()
+                .problem("the machine of " + node.nodeId() + " has halted at index "
+                        + cause.call().logIndex()
+                        + ", because " + cause.description()
+                        + ". If the group has not gone on within seconds, run a program that can apply the command, or"
+                        + " have the group refuse it with \"raft-admin refuse "
+                        + cause.call().logIndex() + groupFlag
+                        + "\". That undoes the command even if a client has been told that it succeeded"));
     }
 
     /** Returns this member's answer to a probe. */
@@ -196,8 +197,8 @@ final class Recovery {
         }
         var cause = failure.filter(halt -> halt.call().logIndex() == request.logIndex() && !isRollingBack);
         if (cause.isEmpty()) {
-            return refusal(RaftProblem.COMMAND_NOT_REFUSABLE.problem("the machine of the leader " + node.nodeId() + " has not halted at index "
-                    + request.logIndex() + ": see the problems in the status"));
+            return refusal(RaftProblem.COMMAND_NOT_REFUSABLE.problem("the machine of the leader " + node.nodeId()
+                    + " has not halted at index " + request.logIndex() + ": see the problems in the status"));
         }
         return decide(cause.get(), true);
     }
@@ -244,14 +245,17 @@ final class Recovery {
             }
         }
         if (leadership.electedTerm() == 0 || !members.isMajorityWith(halted)) {
-            return Promises.unavailable(RaftProblem.COMMAND_NOT_REFUSABLE.problem("a command is refused only when the leader and a majority have halted at it"));
+            return Promises.unavailable(RaftProblem.COMMAND_NOT_REFUSABLE.problem(
+                    "a command is refused only when the leader and a majority have halted at it"));
         }
         if (!applier.summary().isBinary()
                 && !(census.silent().isEmpty() && census.outdated().isEmpty())) {
-            return refusal(RaftProblem.MEMBER_OUTDATED.problem("to refuse a command, every member must be running release 0.3.0 of Gyre or a later one"));
+            return refusal(RaftProblem.MEMBER_OUTDATED.problem(
+                    "to refuse a command, every member must be running release 0.3.0 of Gyre or a later one"));
         }
         if (!isOrdered && !isUnacknowledged) {
-            return refusal(RaftProblem.COMMAND_NOT_REFUSABLE.problem("only an operator can refuse a command that may have been acknowledged"));
+            return refusal(RaftProblem.COMMAND_NOT_REFUSABLE.problem(
+                    "only an operator can refuse a command that may have been acknowledged"));
         }
         var decision = new Entry.Refuse(call, "the group has refused the command, because " + cause.description());
         return Promises.andThen(
@@ -286,7 +290,8 @@ final class Recovery {
 
     private void rollBack() {
         isRollingBack = true;
-        leadership.suspend(RaftProblem.MACHINE_HALTED.problem("the machine of " + node.nodeId() + " is being rolled back"));
+        leadership.suspend(
+                RaftProblem.MACHINE_HALTED.problem("the machine of " + node.nodeId() + " is being rolled back"));
         engine.rollBack(() -> {
             isRollingBack = false;
             failure = Optional.empty();

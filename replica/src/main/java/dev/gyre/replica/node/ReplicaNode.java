@@ -229,7 +229,8 @@ public final class ReplicaNode {
         return Promises.andThen(
                 machine,
                 deleted -> members.containsKey(name)
-                        ? Promises.unavailable(RaftProblem.GROUP_STARTING.problem("the group \"" + name + "\" was started while it was being deleted"))
+                        ? Promises.unavailable(RaftProblem.GROUP_STARTING.problem(
+                                "the group \"" + name + "\" was started while it was being deleted"))
                         : groups().delete(name));
     }
 
@@ -263,16 +264,16 @@ public final class ReplicaNode {
         var problems = new ArrayList<>(own);
         members.forEach((name, member) -> {
             if (!name.equals(Wire.MAIN) && member.leader().isEmpty()) {
-                    problems.add(RaftProblem.NO_LEADER.problem("group " + name + ": " + node.nodeId()
-                            + " knows no leader. If this lasts, check that a majority of its members has added it."
-                            + " A new group may also wait until all nodes run"));
+                problems.add(RaftProblem.NO_LEADER.problem("group " + name + ": " + node.nodeId()
+                        + " knows no leader. If this lasts, check that a majority of its members has added it."
+                        + " A new group may also wait until all nodes run"));
             }
         });
         var running = new TreeSet<>(groups().names());
         storedGroups().stream()
                 .filter(name -> !running.contains(name))
-                .forEach(name -> problems.add(RaftProblem.GROUP_STOPPED.problem("group " + name + ": it has files at " + node.nodeId()
-                        + ", but is not running there. Add it again, or delete it")));
+                .forEach(name -> problems.add(RaftProblem.GROUP_STOPPED.problem("group " + name + ": it has files at "
+                        + node.nodeId() + ", but is not running there. Add it again, or delete it")));
         return problems;
     }
 

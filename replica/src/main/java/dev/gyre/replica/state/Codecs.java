@@ -20,7 +20,12 @@ import java.util.stream.Stream;
  * @param replyType the declared type of the replies and events
  * @param commandFields the check for renamed components, if the commands are in the default JSON and need it
  */
-public record Codecs<C, R>(JavaType commandType, JavaType replyType, EntryCodec<C> commands, EntryCodec<R> replies, Optional<EntryFields> commandFields) {
+public record Codecs<C, R>(
+        JavaType commandType,
+        JavaType replyType,
+        EntryCodec<C> commands,
+        EntryCodec<R> replies,
+        Optional<EntryFields> commandFields) {
     /**
      * Returns the codecs for the types that a machine's class declares. JSON is used where no codec is given.
      *

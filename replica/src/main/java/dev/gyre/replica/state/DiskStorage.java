@@ -65,7 +65,9 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
 
     @Override
     public Optional<Problem> obstacle() {
-        return isClosed || isBroken ? Optional.of(RaftProblem.GROUP_STOPPED.problem("the replica has stopped")) : super.obstacle();
+        return isClosed || isBroken
+                ? Optional.of(RaftProblem.GROUP_STOPPED.problem("the replica has stopped"))
+                : super.obstacle();
     }
 
     @Override

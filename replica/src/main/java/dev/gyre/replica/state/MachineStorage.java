@@ -87,8 +87,9 @@ public abstract sealed class MachineStorage<C, R, S extends Machine<C, R>> permi
     void resetTo(S initial) {
         used.removeIf(earlier -> earlier.refersTo(null));
         if (used.stream().anyMatch(earlier -> earlier.refersTo(initial))) {
-            throw new InvariantViolation(replicated.obstacle().map(Problem::text).orElse("") + ". A rollback needs a new machine, but the"
-                    + " factory has returned one that was in use: let it create a new one on each call");
+            throw new InvariantViolation(
+                    replicated.obstacle().map(Problem::text).orElse("") + ". A rollback needs a new machine, but the"
+                            + " factory has returned one that was in use: let it create a new one on each call");
         }
         used.add(new WeakReference<>(initial));
         replicated.reset(initial);

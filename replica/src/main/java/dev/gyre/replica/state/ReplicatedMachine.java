@@ -208,8 +208,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         return ledger.open(session)
                 ? new Outcome.Ok<>(
                         new Wire.Opened(session, observesSessions ? timeoutNanos / KEEP_ALIVES_PER_TIMEOUT : 0))
-                : unavailable(RaftProblem.SESSIONS_FULL.problem("there is no room for another session (the limit is " + Ledger.MAX_SESSIONS
-                        + "): close clients that are no longer needed"));
+                : unavailable(RaftProblem.SESSIONS_FULL.problem("there is no room for another session (the limit is "
+                        + Ledger.MAX_SESSIONS + "): close clients that are no longer needed"));
     }
 
     private List<Answer> submit(Entry.Commands batch, Calls<C, R> calls) {
@@ -252,7 +252,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
                     batch.decoded()[place] = null;
                 }
                 // Only the Java client asks for order.
-                yield calls.apply(bytes, batch.isOrdered(), decoded, batch.first().session());
+                yield calls.apply(
+                        bytes, batch.isOrdered(), decoded, batch.first().session());
             }
         };
     }
@@ -346,8 +347,8 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     }
 
     private void dropped(String reason) {
-        problem = Optional.of(
-                RaftProblem.MACHINE_CALLS_DROPPED.problem("timers or ends of sessions have had no effect (" + ++droppedCalls + " since this node started)."
+        problem = Optional.of(RaftProblem.MACHINE_CALLS_DROPPED.problem(
+                "timers or ends of sessions have had no effect (" + ++droppedCalls + " since this node started)."
                         + " Correct the machine, and repair its state with a command. The last one: " + reason));
     }
 
@@ -363,8 +364,9 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     }
 
     Optional<Problem> obstacle() {
-        return failure.map(halt ->
-                halt.code().problem("the state machine has halted at index " + halt.call().logIndex() + ", because " + halt.description()));
+        return failure.map(halt -> halt.code()
+                .problem("the state machine has halted at index " + halt.call().logIndex() + ", because "
+                        + halt.description()));
     }
 
     // ---- reads

@@ -103,8 +103,9 @@ public final class FutureBridge {
 
     private void start(CompletableFuture<?> future, Runnable request) {
         pending.add(future);
-        var refusal =
-                pending.size() > MAX_PENDING ? Optional.of(RaftProblem.GROUP_BUSY.problem(MAX_PENDING + " requests are already waiting")) : endReason;
+        var refusal = pending.size() > MAX_PENDING
+                ? Optional.of(RaftProblem.GROUP_BUSY.problem(MAX_PENDING + " requests are already waiting"))
+                : endReason;
         if (refusal.isPresent()) {
             pending.remove(future);
             future.completeExceptionally(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, refusal.get()));

@@ -130,7 +130,8 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
                                     embed(command.bytes(), commands)))
                             .map(this::toWire));
         }
-        return Promises.unavailable(RaftProblem.MEMBER_OUTDATED.problem("a member runs a release of Gyre before 0.3.0, which cannot serve this request"));
+        return Promises.unavailable(RaftProblem.MEMBER_OUTDATED.problem(
+                "a member runs a release of Gyre before 0.3.0, which cannot serve this request"));
     }
 
     /** Sends each command of a request alone, and combines the replies. */

@@ -102,7 +102,10 @@ public final class SnapshotRouter implements SnapshotStore {
 
     /** Returns a notice if this node has failed to read the last snapshot, until it succeeds or another is committed. */
     public Optional<Problem> notice() {
-        return Optional.ofNullable(readFailures.lastEntry()).map(Map.Entry::getValue).map(why -> JobProblem.SNAPSHOT_UNREADABLE.problem("node " + node.nodeId() + " has failed to read the last snapshot: " + why));
+        return Optional.ofNullable(readFailures.lastEntry())
+                .map(Map.Entry::getValue)
+                .map(why -> JobProblem.SNAPSHOT_UNREADABLE.problem(
+                        "node " + node.nodeId() + " has failed to read the last snapshot: " + why));
     }
 
     /**
@@ -300,7 +303,8 @@ public final class SnapshotRouter implements SnapshotStore {
                 .filter(error -> state.lastCommitted()
                         .map(last -> last.objects().contains(object))
                         .orElse(true))
-                .ifPresentOrElse(error -> readFailures.putLast(object, error.text()), () -> readFailures.remove(object)));
+                .ifPresentOrElse(
+                        error -> readFailures.putLast(object, error.text()), () -> readFailures.remove(object)));
         return bytes;
     }
 

@@ -369,8 +369,10 @@ public final class Types {
 
     /** Returns the exception for a value of an unsupported class. */
     static IllegalArgumentException unknown(Class<?> type, String where) {
-        return new UnserializableType(type, where + ": " + type.getTypeName()
-                + " is not among the types that this job can serialize; " + remedy(type));
+        return new UnserializableType(
+                type,
+                where + ": " + type.getTypeName() + " is not among the types that this job can serialize; "
+                        + remedy(type));
     }
 
     private static String remedy(Class<?> type) {

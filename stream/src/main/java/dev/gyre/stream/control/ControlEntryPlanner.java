@@ -202,8 +202,10 @@ final class ControlEntryPlanner {
         }
         return state.operation()
                 .filter(one -> one instanceof Operation.Rescaling && hasLasted(settings.rescaleTimeout(), nowNanos))
-                .map(one -> JobProblem.RESCALE_SLOW.problem("a rescale takes longer than " + settings.rescaleTimeout() + ": " + one.describe()))
-                .or(() -> heard.inputDispute(InputViews.NOTICE_AFTER, nowNanos).map(JobProblem.INPUT_NOT_SHARED::problem))
+                .map(one -> JobProblem.RESCALE_SLOW.problem(
+                        "a rescale takes longer than " + settings.rescaleTimeout() + ": " + one.describe()))
+                .or(() ->
+                        heard.inputDispute(InputViews.NOTICE_AFTER, nowNanos).map(JobProblem.INPUT_NOT_SHARED::problem))
                 .or(gate::finding);
     }
 

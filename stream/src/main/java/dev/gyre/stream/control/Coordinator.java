@@ -306,7 +306,8 @@ public final class Coordinator {
 
     private static Problem stopped(String reason) {
         var clause = reason.endsWith(".") ? reason.substring(0, reason.length() - 1) : reason;
-        return JobProblem.JOB_FAILED.problem("the job is suspended, as it would fail again: " + clause + "; fix the cause, and resume the job");
+        return JobProblem.JOB_FAILED.problem(
+                "the job is suspended, as it would fail again: " + clause + "; fix the cause, and resume the job");
     }
 
     private ControlOutput react(List<Answer> answers, boolean mayRead, long nowNanos) {

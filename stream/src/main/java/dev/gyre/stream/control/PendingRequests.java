@@ -91,7 +91,9 @@ final class PendingRequests {
                 .or(() -> surplus.values().stream()
                         .filter(this::isOpen)
                         .findFirst()
-                        .map(request -> refused(request, JobProblem.JOB_QUEUE_FULL.problem(MAX_WAITING + " requests are waiting already"))));
+                        .map(request -> refused(
+                                request,
+                                JobProblem.JOB_QUEUE_FULL.problem(MAX_WAITING + " requests are waiting already"))));
     }
 
     private boolean isEmpty() {
@@ -141,15 +143,26 @@ final class PendingRequests {
         }
         return switch (request) {
             case Request.Resume resume ->
-                refuseIf(!isSuspended && !isComplete, JobProblem.JOB_NOT_STOPPED.problem("the job is neither suspended nor complete"));
+                refuseIf(
+                        !isSuspended && !isComplete,
+                        JobProblem.JOB_NOT_STOPPED.problem("the job is neither suspended nor complete"));
             case Request.Suspend suspend -> Optional.empty();
             case Request.CancelRescale cancel ->
-                refuseIf(!(state.operation().orElse(null) instanceof Operation.Rescaling), JobProblem.NO_RESCALE_IN_PROGRESS.problem("no rescale is under way"));
-            case Request.SnapshotNow now -> refuseIf(isSuspended, JobProblem.JOB_SUSPENDED.problem("the job is suspended, with a snapshot"));
+                refuseIf(
+                        !(state.operation().orElse(null) instanceof Operation.Rescaling),
+                        JobProblem.NO_RESCALE_IN_PROGRESS.problem("no rescale is under way"));
+            case Request.SnapshotNow now ->
+                refuseIf(isSuspended, JobProblem.JOB_SUSPENDED.problem("the job is suspended, with a snapshot"));
             case Request.RescaleTo(var id, var workers) ->
-                count(workers).or(() -> refuseIf(isSuspended, JobProblem.JOB_SUSPENDED.problem("the job is suspended: resume it first")));
+                count(workers)
+                        .or(() -> refuseIf(
+                                isSuspended,
+                                JobProblem.JOB_SUSPENDED.problem("the job is suspended: resume it first")));
             case Request.RescaleOnto(var id, var workers) ->
-                whyNotOn(workers).or(() -> refuseIf(isSuspended, JobProblem.JOB_SUSPENDED.problem("the job is suspended: resume it first")));
+                whyNotOn(workers)
+                        .or(() -> refuseIf(
+                                isSuspended,
+                                JobProblem.JOB_SUSPENDED.problem("the job is suspended: resume it first")));
             case Request.Status status -> Optional.empty();
         };
     }
@@ -166,10 +179,12 @@ final class PendingRequests {
 
     private Optional<Problem> count(int workers) {
         if (workers < 1) {
-            return Optional.of(JobProblem.INVALID_WORKER_COUNT.problem("a job needs at least 1 worker, and cannot run on " + workers));
+            return Optional.of(JobProblem.INVALID_WORKER_COUNT.problem(
+                    "a job needs at least 1 worker, and cannot run on " + workers));
         }
         if (workers > state.groups()) {
-            return Optional.of(JobProblem.INVALID_WORKER_COUNT.problem("a job runs on 1 to " + state.groups() + " workers, not on " + workers));
+            return Optional.of(JobProblem.INVALID_WORKER_COUNT.problem(
+                    "a job runs on 1 to " + state.groups() + " workers, not on " + workers));
         }
         int available = pool.available().size();
         if (workers <= available) {

@@ -31,7 +31,9 @@ final class SnapshotFailureReporter {
         }
         var reason = NUMBERS.matcher(trouble.get().reason()).replaceAll("#");
         return logged.size() < REASONS_MAX && logged.add(reason)
-                ? Optional.of(JobProblem.SNAPSHOTS_FAILING.problem(trouble.get().notice(state)).toString())
+                ? Optional.of(JobProblem.SNAPSHOTS_FAILING
+                        .problem(trouble.get().notice(state))
+                        .toString())
                 : Optional.empty();
     }
 }

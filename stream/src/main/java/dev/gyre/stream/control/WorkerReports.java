@@ -310,7 +310,8 @@ final class WorkerReports {
      */
     record End(int worker, String reason) {
         Problem problem() {
-            return JobProblem.JOB_FAILED.problem("the job has ended, as it would fail again at worker " + worker + ": " + reason);
+            return JobProblem.JOB_FAILED.problem(
+                    "the job has ended, as it would fail again at worker " + worker + ": " + reason);
         }
     }
 

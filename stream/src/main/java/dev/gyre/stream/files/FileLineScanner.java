@@ -331,8 +331,8 @@ public final class FileLineScanner implements AutoCloseable {
     /** Reads more of the file into the window, and returns whether there was more. */
     boolean fill() {
         if (end - lineStart > MAX_LINE_BYTES) {
-            throw corrupt("has a line of more than " + MAX_LINE_BYTES + " bytes at offset "
-                    + (base + lineStart) + "; check that it is a text file");
+            throw corrupt("has a line of more than " + MAX_LINE_BYTES + " bytes at offset " + (base + lineStart)
+                    + "; check that it is a text file");
         }
         // The window of a file that was short when it was opened grows with the amount that is waiting.
         boolean isTooSmall = end == bytes.length && bytes.length < BLOCK;

@@ -330,14 +330,13 @@ public final class FileLocator {
     }
 
     private List<FoundFile> after(FoundFile file, RotatedFiles files) {
-        files.stray(file)
-                .ifPresent(stray -> {
+        files.stray(file).ifPresent(stray -> {
             causes.put(OperatorProblem.ROTATED_FILE_SKIPPED, stray);
             warnings.put(
-                        OperatorProblem.ROTATED_FILE_SKIPPED,
-                        stray.path() + " is not read, although it looks like a rotated file of " + path
-                                + ", because it is named differently from " + file.path()
-                                + "; if it is one, read it with another job");
+                    OperatorProblem.ROTATED_FILE_SKIPPED,
+                    stray.path() + " is not read, although it looks like a rotated file of " + path
+                            + ", because it is named differently from " + file.path()
+                            + "; if it is one, read it with another job");
         });
         var later = files.after(file);
         files.afterGap(file).ifPresent(next -> {

@@ -426,12 +426,14 @@ public final class FileSourcePartition<T> implements Source.Partition<T> {
     public List<Problem> partitionFindings() {
         var all = new ArrayList<>(locator.warnings());
         withheld.filter(file -> file.stat().quiet().compareTo(FOLLOWED_QUIET_PERIOD) > 0 && !hasWholeLines())
-                .ifPresent(file -> all.add(OperatorProblem.LAST_RECORD_INCOMPLETE.problem(file.path() + " has ended in an incomplete record for more than a minute,"
-                        + " which is not read until the rest is written. If the file is complete and only lacks a line"
-                        + " break, use lastLineAfter(…)")));
+                .ifPresent(file -> all.add(OperatorProblem.LAST_RECORD_INCOMPLETE.problem(
+                        file.path() + " has ended in an incomplete record for more than a minute,"
+                                + " which is not read until the rest is written. If the file is complete and only lacks a line"
+                                + " break, use lastLineAfter(…)")));
         if (heldUp.minus(options.rotationWait()).compareTo(FOLLOWED_QUIET_PERIOD) > 0) {
-            all.add(OperatorProblem.ROTATED_FILE_GROWING.problem(path + " is not read yet, because the file that has been rotated from it is still being written;"
-                    + " make all writers reopen the log after a rotation"));
+            all.add(OperatorProblem.ROTATED_FILE_GROWING.problem(
+                    path + " is not read yet, because the file that has been rotated from it is still being written;"
+                            + " make all writers reopen the log after a rotation"));
         }
         return all;
     }

@@ -284,8 +284,8 @@ public final class InputFolderScanner {
         }
         var first = latest.skipped.firstEntry();
         int others = latest.skipped.size() - 1;
-        return Optional.of(OperatorProblem.INPUT_FILES_SKIPPED.problem("skips " + first.getKey() + ": " + first.getValue()
-                + (others == 0 ? "" : " (and " + others + " more, which the log names)")));
+        return Optional.of(OperatorProblem.INPUT_FILES_SKIPPED.problem("skips " + first.getKey() + ": "
+                + first.getValue() + (others == 0 ? "" : " (and " + others + " more, which the log names)")));
     }
 
     /** Returns the path of a file within the folder, with slashes on every system. */

@@ -295,7 +295,9 @@ public final class StagedParts implements PartStore {
 
     @Override
     public Optional<SinkFinding> statusFinding() {
-        return retries.outage().map(reason -> new SinkFinding(0, OperatorProblem.BUCKET_UNAVAILABLE.problem("waits for its bucket: " + reason)));
+        return retries.outage()
+                .map(reason -> new SinkFinding(
+                        0, OperatorProblem.BUCKET_UNAVAILABLE.problem("waits for its bucket: " + reason)));
     }
 
     @Override

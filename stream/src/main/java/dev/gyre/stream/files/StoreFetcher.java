@@ -165,8 +165,9 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
                     + input.reasonToSkip().apply(skipped.getFirst()).orElseThrow()
                     + ". Rename it, or leave it out with excluding(…)"));
         } else if (progress.done().isEmpty() && listed.keySet().stream().noneMatch(input.selects())) {
-            found.add(OperatorProblem.NO_INPUT_FILES.problem("finds no files in " + input.store().place()
-                    + ". Check the location and the patterns, and use recursive() for sub-folders"));
+            found.add(OperatorProblem.NO_INPUT_FILES.problem(
+                    "finds no files in " + input.store().place()
+                            + ". Check the location and the patterns, and use recursive() for sub-folders"));
         }
         return found;
     }

@@ -66,9 +66,10 @@ final class HttpConnection implements Connection {
     @Override
     public CompletableFuture<Outcome<RouteReply>> request(JobRoute route, Duration timeout) {
         return exchange(route.method(), JobRoutes.PREFIX + route.target(), "", timeout)
-                .thenCompose(outcome -> outcome instanceof Outcome.Ok<RouteReply>(var reply) && EarlierNodes.lacksPrefix(reply)
-                        ? exchange(route.method(), withoutJob(route).target(), "", timeout)
-                        : completedFuture(outcome));
+                .thenCompose(outcome ->
+                        outcome instanceof Outcome.Ok<RouteReply>(var reply) && EarlierNodes.lacksPrefix(reply)
+                                ? exchange(route.method(), withoutJob(route).target(), "", timeout)
+                                : completedFuture(outcome));
     }
 
     private static JobRoute withoutJob(JobRoute route) {

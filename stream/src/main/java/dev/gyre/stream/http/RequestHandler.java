@@ -178,7 +178,8 @@ final class RequestHandler implements HttpHandler {
     private RouteReply awaitIn(Semaphore slots, JobRoute route, String ifFull, String ifLate)
             throws ExecutionException, InterruptedException {
         if (!slots.tryAcquire()) {
-            return RouteReply.problem(RouteReply.UNAVAILABLE, JobProblem.JOB_QUEUE_FULL.problem(ifFull + ": retry later"));
+            return RouteReply.problem(
+                    RouteReply.UNAVAILABLE, JobProblem.JOB_QUEUE_FULL.problem(ifFull + ": retry later"));
         }
         try {
             return await(route, ifLate);
@@ -200,7 +201,8 @@ final class RequestHandler implements HttpHandler {
                 ? new Outcome.Ok<>(job)
                 : new Outcome.Failed<>(new RpcError(
                         ErrorCode.NOT_SUPPORTED,
-                        JobProblem.JOB_NOT_FOUND.problem("this server has no job of that name, but only \"" + jobName + "\": check the address")));
+                        JobProblem.JOB_NOT_FOUND.problem("this server has no job of that name, but only \"" + jobName
+                                + "\": check the address")));
     }
 
     /** Returns the length of the request's body, or {@link Long#MAX_VALUE} if it is not declared. */

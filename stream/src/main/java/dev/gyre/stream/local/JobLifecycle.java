@@ -226,11 +226,10 @@ public final class JobLifecycle {
 
         @Override
         public void failed(RuntimeException failure) {
-            PermanentFailure.in(failure)
-                    .ifPresentOrElse(JobLifecycle.this::failPermanently, () -> {
-                        workerFailure = failure;
-                        workerFailures.incrementAndGet();
-                    });
+            PermanentFailure.in(failure).ifPresentOrElse(JobLifecycle.this::failPermanently, () -> {
+                workerFailure = failure;
+                workerFailures.incrementAndGet();
+            });
         }
     }
 

@@ -28,9 +28,14 @@ public record LocalFolders(Optional<Path> log, Optional<Path> snapshots) {
      */
     public static LocalFolders of(String job, Optional<Path> data, Optional<SnapshotLocation> location) {
         var own = location.flatMap(it -> it.ofJob(job).folder());
-        var folders = data.map(LocalFolders::in).orElseGet(() -> new LocalFolders(own.map(it -> it.resolve(LOG)), Optional.empty()));
+        var folders = data.map(LocalFolders::in)
+                .orElseGet(() -> new LocalFolders(own.map(it -> it.resolve(LOG)), Optional.empty()));
         if (own.isPresent() && !hasFiles(folders.log.orElseThrow())) {
-            checkFirstStart(job, location.flatMap(SnapshotLocation::folder).orElseThrow(), own.get(), folders.log.orElseThrow());
+            checkFirstStart(
+                    job,
+                    location.flatMap(SnapshotLocation::folder).orElseThrow(),
+                    own.get(),
+                    folders.log.orElseThrow());
         }
         return folders;
     }
@@ -38,7 +43,8 @@ public record LocalFolders(Optional<Path> log, Optional<Path> snapshots) {
     private static void checkFirstStart(String job, Path shared, Path own, Path log) {
         var refusal = "job \"" + job + "\" cannot start: ";
         if (!Files.isDirectory(shared)) {
-            throw new IllegalArgumentException(refusal + "its snapshot folder " + shared.toAbsolutePath() + " does not exist. Create or mount it");
+            throw new IllegalArgumentException(
+                    refusal + "its snapshot folder " + shared.toAbsolutePath() + " does not exist. Create or mount it");
         }
         if (hasFiles(own.resolve(LOG))) {
             throw new IllegalArgumentException(refusal + "it has run without a data folder, so its control log is in "

@@ -135,8 +135,9 @@ public final class SnapshotCheck {
             if (vertex.part() instanceof Vertex.Part.Reads(LogSource<?> log)) {
                 refusals.add(Finding.refusal(
                         vertex.name(),
-                        OperatorProblem.LOG_SOURCE_NOT_PORTABLE.problem("reads the log of its own cluster, and positions in that log are meaningless in another"
-                                + " cluster: upgrade the job on its own data folders instead")));
+                        OperatorProblem.LOG_SOURCE_NOT_PORTABLE.problem(
+                                "reads the log of its own cluster, and positions in that log are meaningless in another"
+                                        + " cluster: upgrade the job on its own data folders instead")));
             }
         }
         return of(savepoint, known).dryRun(plan, types, refusals);

@@ -49,7 +49,8 @@ public final class Compatibility {
                 ? Optional.empty()
                 : Optional.of(Finding.refusal(
                         KEY_GROUPS,
-                        OperatorProblem.KEY_GROUPS_CHANGED.problem("cannot be changed: the snapshot has " + stored + " key groups, but the job has " + groups
+                        OperatorProblem.KEY_GROUPS_CHANGED.problem("cannot be changed: the snapshot has " + stored
+                                + " key groups, but the job has " + groups
                                 + ", so keys would not find their state; pass " + stored + " to Job.named")));
     }
 
@@ -59,9 +60,11 @@ public final class Compatibility {
         if (refusals.isEmpty()) {
             return Optional.empty();
         }
-        var reason = new StringBuilder(refusals.getFirst().problem().orElseThrow().text());
+        var reason =
+                new StringBuilder(refusals.getFirst().problem().orElseThrow().text());
         for (var further : refusals.subList(1, refusals.size())) {
-            reason.append(". Also, \"" + further.operator() + "\" " + further.problem().orElseThrow().text());
+            reason.append(". Also, \"" + further.operator() + "\" "
+                    + further.problem().orElseThrow().text());
         }
         return Optional.of(new PermanentFailure(refusals.getFirst().operator(), reason.toString()));
     }
@@ -105,16 +108,18 @@ public final class Compatibility {
         if (!program.dropped().contains(name)) {
             return Finding.refusal(
                     name,
-                    OperatorProblem.STATE_WITHOUT_OPERATOR.problem("has state in the snapshot to restore, but this job has no operator, source or sink of that name: "
-                            + "restore the name, or discard the state with flow.dropState(\"" + name
-                            + "\"), or start in a new folder"));
+                    OperatorProblem.STATE_WITHOUT_OPERATOR.problem(
+                            "has state in the snapshot to restore, but this job has no operator, source or sink of that name: "
+                                    + "restore the name, or discard the state with flow.dropState(\"" + name
+                                    + "\"), or start in a new folder"));
         }
         boolean isSink = stored.manifest()
                 .map(manifest -> manifest.operators().get(name))
                 .filter(former -> former.kind().equals(Declaration.SINK.kind()))
                 .isPresent();
         var problem = isSink
-                ? OperatorProblem.PREPARED_OUTPUT_DROPPED.problem("has prepared output, which is lost unless the old job has committed it, as it does when it"
+                ? OperatorProblem.PREPARED_OUTPUT_DROPPED.problem(
+                        "has prepared output, which is lost unless the old job has committed it, as it does when it"
                                 + " is suspended")
                 : OperatorProblem.STATE_DROPPED.problem("has state, which dropState discards");
         return new Finding(name, Verdict.DROP, problem.toString());
@@ -127,8 +132,8 @@ public final class Compatibility {
         if (isConnector && stored.keyedNames().contains(name)) {
             return Finding.refusal(
                     name,
-                    OperatorProblem.OPERATOR_KIND_CHANGED.problem("is a " + current.kind() + ", but the snapshot has keyed state under that name: "
-                            + OperatorChanges.advice(name)));
+                    OperatorProblem.OPERATOR_KIND_CHANGED.problem("is a " + current.kind()
+                            + ", but the snapshot has keyed state under that name: " + OperatorChanges.advice(name)));
         }
         return new Finding(name, stored.names().contains(name) ? Verdict.KEEP : Verdict.NEW, "");
     }

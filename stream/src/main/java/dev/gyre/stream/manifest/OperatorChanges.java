@@ -57,7 +57,10 @@ final class OperatorChanges {
 
     void compare(Manifest.Operator former, Manifest.Operator current) {
         if (!former.kind().equals(current.kind())) {
-            refuse(OperatorProblem.OPERATOR_KIND_CHANGED, differs("kind", current.kind(), former.kind()), "the state would be misread");
+            refuse(
+                    OperatorProblem.OPERATOR_KIND_CHANGED,
+                    differs("kind", current.kind(), former.kind()),
+                    "the state would be misread");
             return;
         }
         for (var parameter : program.parameters().getOrDefault(name, List.of())) {
@@ -83,7 +86,8 @@ final class OperatorChanges {
             if (missesState && !program.accepted().contains(new Program.AcceptedChange(name, parameter.name(), ""))) {
                 return Finding.refusal(
                         name,
-                        OperatorProblem.NEW_OPERATOR_MISSES_ROWS.problem("is new, and would miss the rows that the " + input + " " + literal(parameter.value())
+                        OperatorProblem.NEW_OPERATOR_MISSES_ROWS.problem("is new, and would miss the rows that the "
+                                + input + " " + literal(parameter.value())
                                 + " has in the snapshot: build that " + input
                                 + " again under a new name, from the start of its"
                                 + " input, or, if only later changes matter, call flow.acceptChange(" + literal(name)
@@ -108,7 +112,8 @@ final class OperatorChanges {
         for (var type : all) {
             for (var member : TypeChanges.retyped(type, stored, program.manifest())) {
                 refuseUnlessAccepted(
-                        OperatorProblem.STATE_TYPE_CHANGED, differs(member.member() + " of type", member.current(), member.former()),
+                        OperatorProblem.STATE_TYPE_CHANGED,
+                        differs(member.member() + " of type", member.current(), member.former()),
                         "stored values would have elements of the wrong type",
                         member.member(),
                         member.former());
@@ -131,7 +136,9 @@ final class OperatorChanges {
                     allow(what);
                 }
             }
-            case IDENTITY, DERIVED -> refuseUnlessAccepted(OperatorProblem.OPERATOR_IDENTITY_CHANGED, what, parameter.reason(), parameter.name(), former);
+            case IDENTITY, DERIVED ->
+                refuseUnlessAccepted(
+                        OperatorProblem.OPERATOR_IDENTITY_CHANGED, what, parameter.reason(), parameter.name(), former);
             case COPIED, FREE -> allow(what);
         }
     }
@@ -144,13 +151,17 @@ final class OperatorChanges {
                 : "reads " + describe(current.inputs()) + ", but in the snapshot it reads " + describe(former.inputs());
         if (areSwapped(former.inputs(), current.inputs())) {
             refuseUnlessAccepted(
-                    OperatorProblem.JOIN_SIDES_SWAPPED, what, "its sides are swapped, so stored records would be joined with records of their own side",
+                    OperatorProblem.JOIN_SIDES_SWAPPED,
+                    what,
+                    "its sides are swapped, so stored records would be joined with records of their own side",
                     "left input",
                     String.join(", ", former.inputs().getFirst().operators()));
         } else if (isRewired(formerSources, sources(current))
                 && !current.kind().equals(Declaration.SINK.kind())) { // prepared output does not depend on its origin
             refuseUnlessAccepted(
-                    OperatorProblem.OPERATOR_REWIRED, what, "its state stems from another branch of the job, as when two names are swapped",
+                    OperatorProblem.OPERATOR_REWIRED,
+                    what,
+                    "its state stems from another branch of the job, as when two names are swapped",
                     "sources",
                     String.join(", ", formerSources));
         } else {
@@ -226,8 +237,9 @@ final class OperatorChanges {
             changes.add(new Change(
                     Verdict.REFUSE,
                     what,
-                    Optional.of(code.problem(harm + "; " + remedy() + ", or, if the state is still valid, call flow.acceptChange("
-                            + literal(name) + ", " + literal(property) + ", " + literal(former) + ")"))));
+                    Optional.of(code.problem(
+                            harm + "; " + remedy() + ", or, if the state is still valid, call flow.acceptChange("
+                                    + literal(name) + ", " + literal(property) + ", " + literal(former) + ")"))));
         }
     }
 
@@ -243,8 +255,13 @@ final class OperatorChanges {
         if (!refusals.isEmpty()) {
             var what = String.join(", and ", refusals.stream().map(Change::what).toList());
             var why = String.join(
-                    "; ", refusals.stream().map(change -> change.why.orElseThrow().text()).distinct().toList());
-            return Finding.refusal(name, new Problem(refusals.getFirst().why.orElseThrow().code(), what + ": " + why));
+                    "; ",
+                    refusals.stream()
+                            .map(change -> change.why.orElseThrow().text())
+                            .distinct()
+                            .toList());
+            return Finding.refusal(
+                    name, new Problem(refusals.getFirst().why.orElseThrow().code(), what + ": " + why));
         }
         boolean migrates = hasState && changes.stream().anyMatch(change -> change.verdict == Verdict.MIGRATE);
         return new Finding(

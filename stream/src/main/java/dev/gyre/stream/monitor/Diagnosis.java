@@ -20,7 +20,8 @@ public record Diagnosis(
     /** Returns a copy without keys and stack traces, which may reveal the job's data and code. */
     public Diagnosis withoutDetails() {
         var plain = failures.stream()
-                .map(each -> new Failure(each.epochMillis, each.generation, each.node, each.reason, Optional.empty(), each.problem));
+                .map(each -> new Failure(
+                        each.epochMillis, each.generation, each.node, each.reason, Optional.empty(), each.problem));
         return new Diagnosis(snapshots, plain.toList(), List.of(), partitions);
     }
 
@@ -45,7 +46,12 @@ public record Diagnosis(
      * @param problem the code; empty if a node of a release before 0.4.0 has reported the failure
      */
     public record Failure(
-            long epochMillis, long generation, Optional<String> node, String reason, Optional<String> stackTrace, Optional<String> problem) {}
+            long epochMillis,
+            long generation,
+            Optional<String> node,
+            String reason,
+            Optional<String> stackTrace,
+            Optional<String> problem) {}
 
     /**
      * The partition with the lowest timestamps among those of a source that are not idle.

@@ -62,7 +62,9 @@ final class JobHistory {
             case Decision.GenerationBroken(var generation, var reason)
             when !isStartPlanned -> failed(generation, causeOf(entry).problem(reason));
             case Decision.RescaleAborted rescale ->
-                failed(rescale.generation(), JobProblem.RESCALE_ABORTED.problem("a rescale was aborted: " + rescale.reason()));
+                failed(
+                        rescale.generation(),
+                        JobProblem.RESCALE_ABORTED.problem("a rescale was aborted: " + rescale.reason()));
             case Decision.SnapshotCommitted snapshot -> {
                 committed++;
                 isStartPlanned = isSnapshotForUpgrade;
@@ -93,7 +95,13 @@ final class JobHistory {
     }
 
     private void failed(long generation, Problem reason) {
-        events.add(new Failure(epochMillis(), generation, Optional.empty(), reason.text(), Optional.empty(), Optional.of(reason.code())));
+        events.add(new Failure(
+                epochMillis(),
+                generation,
+                Optional.empty(),
+                reason.text(),
+                Optional.empty(),
+                Optional.of(reason.code())));
     }
 
     private long epochMillis() {

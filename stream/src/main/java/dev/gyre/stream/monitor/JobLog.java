@@ -43,7 +43,10 @@ public final class JobLog {
             }
             case Decision.WorkerRegistered registered -> logExclusions();
             case Decision.WorkerGone gone -> {
-                write(Level.WARN, JobProblem.WORKER_LOST.problem("node " + name(gone.worker()) + " is lost: it has stopped sending heartbeats"));
+                write(
+                        Level.WARN,
+                        JobProblem.WORKER_LOST.problem(
+                                "node " + name(gone.worker()) + " is lost: it has stopped sending heartbeats"));
                 logExclusions();
             }
             case Decision.GenerationBroken(var generation, var reason) ->
@@ -63,11 +66,13 @@ public final class JobLog {
                                 + names(begun.rescale().to().workers()));
             case Decision.RescaleCommitted committed ->
                 write(Level.INFO, "rescaled to " + names(committed.assignment().workers()));
-            case Decision.RescaleAborted aborted -> write(Level.WARN, JobProblem.RESCALE_ABORTED.problem("the rescale is aborted: " + aborted.reason()));
+            case Decision.RescaleAborted aborted ->
+                write(Level.WARN, JobProblem.RESCALE_ABORTED.problem("the rescale is aborted: " + aborted.reason()));
             case Decision.Suspended suspended ->
                 state.stoppedBy()
                         .ifPresentOrElse(
-                                reason -> write(Level.ERROR, JobProblem.JOB_FAILED.problem("the job is suspended: " + reason)),
+                                reason -> write(
+                                        Level.ERROR, JobProblem.JOB_FAILED.problem("the job is suspended: " + reason)),
                                 () -> write(Level.INFO, "the job is suspended at snapshot " + suspended.snapshot()));
             case Decision.Completed completed -> write(Level.INFO, "the job is complete");
             default -> {}
@@ -87,8 +92,10 @@ public final class JobLog {
         var fact = "node " + name(worker) + " gets no work, because it runs another program: " + difference + ". ";
         return state.verdict(worker)
                 .flatMap(ProgramVerdict::refusal)
-                .map(reason -> JobProblem.PROGRAM_REFUSED.problem(fact + "Restart it with the job's program, because its own is refused: " + reason))
-                .orElse(JobProblem.PROGRAM_DIFFERS.problem(fact + "The job switches to that program when more than half of the nodes have it"));
+                .map(reason -> JobProblem.PROGRAM_REFUSED.problem(
+                        fact + "Restart it with the job's program, because its own is refused: " + reason))
+                .orElse(JobProblem.PROGRAM_DIFFERS.problem(
+                        fact + "The job switches to that program when more than half of the nodes have it"));
     }
 
     private void logExclusions() {

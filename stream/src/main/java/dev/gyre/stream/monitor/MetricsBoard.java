@@ -49,8 +49,9 @@ public final class MetricsBoard {
     /** Returns a notice for each blocked worker. */
     synchronized List<Problem> silenceNotices() {
         return blocked.stream()
-                .map(worker -> JobProblem.WORKER_BLOCKED.problem("worker " + worker + " has not reported for more than " + SILENCE.toSeconds()
-                        + " s: a function, source or sink may be blocking its thread. The log shows where"))
+                .map(worker -> JobProblem.WORKER_BLOCKED.problem(
+                        "worker " + worker + " has not reported for more than " + SILENCE.toSeconds()
+                                + " s: a function, source or sink may be blocking its thread. The log shows where"))
                 .toList();
     }
 

@@ -62,7 +62,9 @@ public record MetricsReport(
         }
 
         Problem notice() {
-            return new Problem(code.orElse(Problem.UNCLASSIFIED), "source \"" + source + "\": " + text + (similar == 0 ? "" : " (and " + similar + " more like it)"));
+            return new Problem(
+                    code.orElse(Problem.UNCLASSIFIED),
+                    "source \"" + source + "\": " + text + (similar == 0 ? "" : " (and " + similar + " more like it)"));
         }
     }
 

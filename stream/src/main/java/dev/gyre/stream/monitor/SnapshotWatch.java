@@ -109,7 +109,8 @@ public final class SnapshotWatch {
         return settings.snapshotInterval()
                 .map(GRACE::plus)
                 .filter(limit -> committed >= 0 && nowNanos - committedNanos > limit.toNanos())
-                .map(limit -> JobProblem.SNAPSHOT_OVERDUE.problem("job \"" + job + "\" has committed no snapshot for more than " + limit.toSeconds()
-                        + " s, and so no output of transactional sinks"));
+                .map(limit -> JobProblem.SNAPSHOT_OVERDUE.problem(
+                        "job \"" + job + "\" has committed no snapshot for more than " + limit.toSeconds()
+                                + " s, and so no output of transactional sinks"));
     }
 }

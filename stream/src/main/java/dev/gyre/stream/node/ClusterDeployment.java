@@ -72,7 +72,8 @@ final class ClusterDeployment implements Deployment {
     @Override
     public void shareMembers(RaftService<?> raft, Coordinator coordinator) {
         if (raft.isRunning()) {
-            coordinator.setNodes(node.nodeIds(), raft.status().core().membership().all());
+            coordinator.setNodes(
+                    node.nodeIds(), raft.status().core().membership().all());
         }
     }
 
@@ -149,8 +150,7 @@ final class ClusterDeployment implements Deployment {
     @Override
     public void handOverIfOutdated(RaftService<?> raft) {
         // Only the nodes of a new program may have the credentials for its bucket.
-        if (state.hasCurrentProgram(workerId())
-                || node.nowNanos() - handOverAtNanos < 0) {
+        if (state.hasCurrentProgram(workerId()) || node.nowNanos() - handOverAtNanos < 0) {
             return;
         }
         handOverAtNanos = node.nowNanos() + HAND_OVER_PAUSE.toNanos();

@@ -129,7 +129,8 @@ final class CoordinatorConnection {
         if (isLeader()) {
             carryOut(coordinator.announce(deployment.workerId(), announcement, node.nowNanos()));
         } else {
-            leader.ifPresent(id -> node.network().send(id, new JobMessage.Announced(deployment.workerId(), announcement)));
+            leader.ifPresent(
+                    id -> node.network().send(id, new JobMessage.Announced(deployment.workerId(), announcement)));
         }
     }
 
@@ -156,7 +157,11 @@ final class CoordinatorConnection {
                 node.network()
                         .send(
                                 deployment.nodes().get(worker),
-                                new JobMessage.Solicited(solicitation, coordinator.notice(), sources, coordinator.finding().map(Problem::code)));
+                                new JobMessage.Solicited(
+                                        solicitation,
+                                        coordinator.notice(),
+                                        sources,
+                                        coordinator.finding().map(Problem::code)));
             }
         }
     }

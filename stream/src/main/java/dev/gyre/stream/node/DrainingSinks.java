@@ -38,7 +38,8 @@ final class DrainingSinks {
                 && sinks.stream().anyMatch(sink -> sink.name().equals(one.operator())));
         // No watermark waits for a partition any more.
         lastingNotices.replaceAll(one -> new OperatorNotice(
-                one.operator(), new NoticeSource.Notice(one.notice().count(), one.notice().problem())));
+                one.operator(),
+                new NoticeSource.Notice(one.notice().count(), one.notice().problem())));
         this.sinceNanos = nowNanos;
     }
 
@@ -89,12 +90,14 @@ final class DrainingSinks {
             for (var sink : open) {
                 all.add(notice(
                         sink,
-                        OperatorProblem.SINK_COMMIT_PENDING.problem("has not committed its last output yet: keep the process running, or resume the job later"
-                                + sink.writer()
-                                        .statusFinding()
-                                        .map(own -> ". It " + own.problem().text())
-                                        .filter(text -> sink.failedRecords() == 0)
-                                        .orElse(""))));
+                        OperatorProblem.SINK_COMMIT_PENDING.problem(
+                                "has not committed its last output yet: keep the process running, or resume the job later"
+                                        + sink.writer()
+                                                .statusFinding()
+                                                .map(own ->
+                                                        ". It " + own.problem().text())
+                                                .filter(text -> sink.failedRecords() == 0)
+                                                .orElse(""))));
             }
         }
         return all;

@@ -53,7 +53,8 @@ final class FailureEscalator {
     /** The number of generations that have failed at this node since the last committed snapshot. */
     private int failuresSinceSnapshot;
 
-    FailureEscalator(String node, JobNodeSettings settings, Deployment deployment, ReportSender reports, WorkerMonitor monitor) {
+    FailureEscalator(
+            String node, JobNodeSettings settings, Deployment deployment, ReportSender reports, WorkerMonitor monitor) {
         this.node = node;
         this.settings = settings;
         this.deployment = deployment;

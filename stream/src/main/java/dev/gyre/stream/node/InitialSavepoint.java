@@ -48,7 +48,8 @@ final class InitialSavepoint {
         return named.filter(savepoint ->
                         !origin.equals(Optional.of(savepoint.snapshot())) && !LocationFact.isTakenOver(state))
                 .map(
-                        savepoint -> JobProblem.SAVEPOINT_IGNORED.problem("the savepoint in " + savepoint.folder() + " is not used, because the job has run"
-                                + " before and resumes from its own state. To start from the savepoint, use empty data folders"));
+                        savepoint -> JobProblem.SAVEPOINT_IGNORED.problem(
+                                "the savepoint in " + savepoint.folder() + " is not used, because the job has run"
+                                        + " before and resumes from its own state. To start from the savepoint, use empty data folders"));
     }
 }

@@ -89,8 +89,17 @@ public final class JobConsole implements Service<JobControl, Void> {
         switch (answered.answer()) {
             case Answer.Done carriedOut -> node.network().reply(message, done);
             case Answer.Refused refused ->
-                node.network().reply(message, new RpcError(ErrorCode.PRECONDITION_FAILED, answered.reason().orElseThrow()));
-            case Answer.Failed failed -> node.network().reply(message, new RpcError(ErrorCode.ABORT, answered.reason().orElseThrow()));
+                node.network()
+                        .reply(
+                                message,
+                                new RpcError(
+                                        ErrorCode.PRECONDITION_FAILED,
+                                        answered.reason().orElseThrow()));
+            case Answer.Failed failed ->
+                node.network()
+                        .reply(
+                                message,
+                                new RpcError(ErrorCode.ABORT, answered.reason().orElseThrow()));
             case Answer.Elsewhere(var id) ->
                 throw new IllegalStateException("request " + id + " ended without an outcome");
             case Answer.Standing standing ->

@@ -1,15 +1,9 @@
 package dev.gyre.stream.node;
 
-import dev.gyre.core.host.Flags;
-import dev.gyre.core.config.ServiceArguments;
 import dev.gyre.raft.core.Membership;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The settings with which a node enters and leaves a cluster.
@@ -19,11 +13,7 @@ import java.util.stream.Stream;
  * @param version a label that is part of the program's description
  * @param drainTimeout how long a node that shuts down waits for its work to move
  */
-public record JobFlags(
-        boolean isJoining,
-        List<String> founders,
-        Optional<String> version,
-        Duration drainTimeout) {
+public record JobFlags(boolean isJoining, List<String> founders, Optional<String> version, Duration drainTimeout) {
     /** The defaults. The drain gets half of the time that a node has by default for its whole shutdown. */
     public static final JobFlags NONE = new JobFlags(false, List.of(), Optional.empty(), Duration.ofSeconds(4));
 

@@ -57,7 +57,11 @@ public sealed interface JobMessage {
      * @param problem the code of the notice; empty from a leader before release 0.4.0
      */
     @Requires(Role.MEMBER)
-    record Solicited(Solicitation solicitation, Optional<String> notice, Optional<MetricsReport> sources, Optional<String> problem)
+    record Solicited(
+            Solicitation solicitation,
+            Optional<String> notice,
+            Optional<MetricsReport> sources,
+            Optional<String> problem)
             implements JobMessage {}
 
     /** A client's request. {@link Request.Status} requires the read role, and all others the admin role. */
@@ -99,8 +103,8 @@ public sealed interface JobMessage {
         public static Answered of(String request, Outcome<Answered> outcome) {
             return switch (outcome) {
                 case Outcome.Ok<Answered>(var answered) -> answered;
-                case Outcome.Failed<Answered>(var error) when !error.problem().code().equals(Problem.UNCLASSIFIED) ->
-                    failed(request, error.problem());
+                case Outcome.Failed<Answered>(var error)
+                when !error.problem().code().equals(Problem.UNCLASSIFIED) -> failed(request, error.problem());
                 case Outcome.Failed<Answered>(var error) ->
                     failed(request, JobProblem.JOB_REQUEST_UNDELIVERED.problem(error.text()));
                 case Outcome.Unknown<Answered> unknown -> new Answered(new Answer.Elsewhere(request));

@@ -350,9 +350,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             }
             case JobMessage.Asked(var request) -> ask(request, message);
             case JobMessage.JobSavepoint(var folder) ->
-                savepoints
-                        .write(folder)
-                        .whenDone(answer -> node.network().reply(message, answer.orThrow()));
+                savepoints.write(folder).whenDone(answer -> node.network().reply(message, answer.orThrow()));
             case JobMessage.JobSnapshotInUse(long snapshot) ->
                 coordinator.keep(snapshot, node.nowNanos() + SavepointWriter.LEASE.toNanos());
             case JobMessage.JobLastCommit(long snapshot) ->
@@ -441,7 +439,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     /** Returns the snapshot at which the job is suspended, unless it runs or a failure has stopped it. */
     private Optional<CommittedSnapshot> suspendedAt() {
         return state.lastCommitted()
-                .filter(last -> state.phase() == JobPhase.SUSPENDED && state.stoppedBy().isEmpty());
+                .filter(last ->
+                        state.phase() == JobPhase.SUSPENDED && state.stoppedBy().isEmpty());
     }
 
     /** Returns the reader of the job's committed state. */
@@ -555,9 +554,12 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             if (!known.contains(name)) {
                 var text = name + " is not a node of this job as " + node.nodeId() + " knows it: "
                         + deployment.adviceOnUnknownNode();
-                return new Outcome.Failed<>(hasQuorum()
-                        ? new RpcError(ErrorCode.NODE_NOT_FOUND, JobProblem.WORKER_UNAVAILABLE.problem(text))
-                        : new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, JobProblem.JOB_LEADER_UNREACHABLE.problem(text)));
+                return new Outcome.Failed<>(
+                        hasQuorum()
+                                ? new RpcError(ErrorCode.NODE_NOT_FOUND, JobProblem.WORKER_UNAVAILABLE.problem(text))
+                                : new RpcError(
+                                        ErrorCode.TEMPORARILY_UNAVAILABLE,
+                                        JobProblem.JOB_LEADER_UNREACHABLE.problem(text)));
             }
         }
         return new Outcome.Ok<>(names.stream().map(known::indexOf).distinct().toList());
@@ -595,8 +597,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             return;
         }
         var network = node.network();
-        Outcomes.reply(
-                network, message, submit(request), answered -> network.reply(message, answered));
+        Outcomes.reply(network, message, submit(request), answered -> network.reply(message, answered));
     }
 
     private void handleRaftEvent(RaftEvent<ControlEntry> event) {
@@ -656,7 +657,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
      * start have been applied. Decisions replayed until then are history, and must not be carried out.
      */
     private void beginWhenCaughtUp() {
-        if (supervisor.hasBegun() || isRefused || isReadPending || connection.leader().isEmpty() || deployment.workerId() < 0) {
+        if (supervisor.hasBegun()
+                || isRefused
+                || isReadPending
+                || connection.leader().isEmpty()
+                || deployment.workerId() < 0) {
             return;
         }
         isReadPending = true;

@@ -62,9 +62,7 @@ final class LocalDeployment implements Deployment {
     /** Stores the configured number of workers when the first generation of this run starts, which has applied it. */
     @Override
     public void decidedAsLeader(Decision decision) {
-        if (isStored
-                || !settings.isDurable()
-                || !(decision instanceof Decision.GenerationStarted)) {
+        if (isStored || !settings.isDurable() || !(decision instanceof Decision.GenerationStarted)) {
             return;
         }
         isStored = true;

@@ -140,8 +140,9 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
             known.addAll(group.spares());
         });
         if (!known.contains(id)) {
-            return Promise.of(
-                    failed(ErrorCode.NODE_NOT_FOUND, JobProblem.WORKER_UNAVAILABLE.problem(id + " is not a node of this job: specify one of " + known)));
+            return Promise.of(failed(
+                    ErrorCode.NODE_NOT_FOUND,
+                    JobProblem.WORKER_UNAVAILABLE.problem(id + " is not a node of this job: specify one of " + known)));
         }
         return relieve(id).then(relieved -> inAllGroups(id, true));
     }
@@ -161,12 +162,16 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     /** Adds a node to all groups; see {@link MembershipAdminMessage.AddNode}. */
     public Promise<MembershipAdminMessage> add(String id, Optional<String> address) {
         if (id.isBlank()) {
-            return Promise.of(failed(ErrorCode.MALFORMED_REQUEST, JobProblem.JOB_REQUEST_INVALID.problem("the id of the node to add is empty")));
+            return Promise.of(failed(
+                    ErrorCode.MALFORMED_REQUEST,
+                    JobProblem.JOB_REQUEST_INVALID.problem("the id of the node to add is empty")));
         }
         try {
             address.ifPresent(at -> node.peers().introduce(id, at));
         } catch (IllegalArgumentException e) {
-            return Promise.of(failed(ErrorCode.MALFORMED_REQUEST, JobProblem.JOB_REQUEST_INVALID.problem(String.valueOf(e.getMessage()))));
+            return Promise.of(failed(
+                    ErrorCode.MALFORMED_REQUEST,
+                    JobProblem.JOB_REQUEST_INVALID.problem(String.valueOf(e.getMessage()))));
         }
         return inAllGroups(id, false);
     }
@@ -186,7 +191,10 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         return add(id, Optional.empty())
                 .then(added -> Promise.of(
                         added instanceof Outcome.Failed<MembershipAdminMessage>(var error)
-                                ? failed(ErrorCode.TIMEOUT, JobProblem.NODE_CHANGE_INCOMPLETE.problem(id + " was removed, but not added again: " + error.text()))
+                                ? failed(
+                                        ErrorCode.TIMEOUT,
+                                        JobProblem.NODE_CHANGE_INCOMPLETE.problem(
+                                                id + " was removed, but not added again: " + error.text()))
                                 : added));
     }
 
@@ -225,8 +233,8 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         return isUnknown
                 ? failed(
                         ErrorCode.TIMEOUT,
-                        JobProblem.NODE_CHANGE_INCOMPLETE.problem("the membership change for " + id + " is incomplete: " + String.join("; ", reasons)
-                                + ". Repeat the request"))
+                        JobProblem.NODE_CHANGE_INCOMPLETE.problem("the membership change for " + id + " is incomplete: "
+                                + String.join("; ", reasons) + ". Repeat the request"))
                 : new Outcome.Failed<>(errors.getFirst());
     }
 
@@ -273,7 +281,8 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         }
         return failed(
                 isUnknown ? ErrorCode.TIMEOUT : ErrorCode.TEMPORARILY_UNAVAILABLE,
-                JobProblem.JOB_LEADER_UNREACHABLE.problem(node.nodeId() + " is not a member of this job: send the request to a node that is"));
+                JobProblem.JOB_LEADER_UNREACHABLE.problem(
+                        node.nodeId() + " is not a member of this job: send the request to a node that is"));
     }
 
     /**
@@ -290,8 +299,8 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         if (leader.isEmpty()) {
             return Promise.of(failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    JobProblem.JOB_LEADER_UNREACHABLE.problem("no leader of the group " + change.group() + " is known at " + node.nodeId()
-                            + ": retry when a majority of its voters is running")));
+                    JobProblem.JOB_LEADER_UNREACHABLE.problem("no leader of the group " + change.group()
+                            + " is known at " + node.nodeId() + ": retry when a majority of its voters is running")));
         }
         return leader.get().equals(node.nodeId())
                 ? change(change)
@@ -308,7 +317,8 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         if (members.isEmpty()) {
             return Promise.of(failed(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    JobProblem.JOB_STATE_UNKNOWN.problem(node.nodeId() + " has restarted, and has not opened the group " + change.group() + " yet")));
+                    JobProblem.JOB_STATE_UNKNOWN.problem(node.nodeId() + " has restarted, and has not opened the group "
+                            + change.group() + " yet")));
         }
         // A change that seems to be made already is submitted too. The group refuses it for good only once it is
         // committed.

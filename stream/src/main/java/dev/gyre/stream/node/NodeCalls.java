@@ -60,8 +60,8 @@ final class NodeCalls {
         pending.add(abort);
         if (isClosed || pending.size() > StateQueries.MAX_PENDING) {
             pending.remove(abort);
-            var overloaded =
-                    unavailable(JobProblem.JOB_QUEUE_FULL.problem(StateQueries.MAX_PENDING + " " + kind + " are already in progress: retry later"));
+            var overloaded = unavailable(JobProblem.JOB_QUEUE_FULL.problem(
+                    StateQueries.MAX_PENDING + " " + kind + " are already in progress: retry later"));
             return CompletableFuture.completedFuture(new Outcome.Failed<>(isClosed ? closed : overloaded));
         }
 
@@ -73,8 +73,9 @@ final class NodeCalls {
         if (Thread.currentThread().equals(nodeThread)) {
             return outcome;
         }
-        var late = unavailable(JobProblem.JOB_REQUEST_TIMED_OUT.problem("the job did not answer within " + timeout.toSeconds()
-                + " seconds: a function, source or sink may be blocking its node; a thread dump shows where"));
+        var late = unavailable(
+                JobProblem.JOB_REQUEST_TIMED_OUT.problem("the job did not answer within " + timeout.toSeconds()
+                        + " seconds: a function, source or sink may be blocking its node; a thread dump shows where"));
         return outcome.completeOnTimeout(givenUp(late), timeout.toNanos(), TimeUnit.NANOSECONDS)
                 .thenApplyAsync(Function.identity());
     }

@@ -199,7 +199,8 @@ public final class NodeHandle implements JobHandle {
 
     private CompletableFuture<Answer> change(Duration timeout, Function<String, Promise<Answered>> action) {
         var id = idPrefix + lastRequest.incrementAndGet();
-        return changes.submit(timeout, () -> action.apply(id)).thenApply(outcome -> codes.remember(Answered.of(id, outcome)));
+        return changes.submit(timeout, () -> action.apply(id))
+                .thenApply(outcome -> codes.remember(Answered.of(id, outcome)));
     }
 
     @Override

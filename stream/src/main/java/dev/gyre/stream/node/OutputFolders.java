@@ -75,7 +75,9 @@ final class OutputFolders {
     }
 
     private long require(SharedFolders.Output output, int worker, long leastMark) {
-        var other = worker < deployment.nodes().size() ? "node " + deployment.nodes().get(worker) : "worker " + worker;
+        var other = worker < deployment.nodes().size()
+                ? "node " + deployment.nodes().get(worker)
+                : "worker " + worker;
         return output.markOf(worker)
                 .filter(mark -> mark >= leastMark)
                 .orElseThrow(() -> new StorageException(

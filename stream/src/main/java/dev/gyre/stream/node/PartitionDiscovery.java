@@ -61,11 +61,7 @@ final class PartitionDiscovery {
     private final Consumer<Observation> observations;
 
     PartitionDiscovery(
-            Plan plan,
-            ControlState state,
-            String node,
-            Deployment deployment,
-            Consumer<Observation> observations) {
+            Plan plan, ControlState state, String node, Deployment deployment, Consumer<Observation> observations) {
         this.state = state;
         this.workerId = deployment::workerId;
         this.observations = observations;
@@ -76,7 +72,8 @@ final class PartitionDiscovery {
         }
         sources.forEach((name, source) -> deployment
                 .folderToCompare(source)
-                .ifPresent(files -> folders.put(name, new InputFolder(name, files, source.listedEvery(), node, state))));
+                .ifPresent(
+                        files -> folders.put(name, new InputFolder(name, files, source.listedEvery(), node, state))));
     }
 
     /** Forgets what an earlier worker of this node has listed, before a new one runs together with {@code workers}. */

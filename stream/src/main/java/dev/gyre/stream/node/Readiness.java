@@ -45,10 +45,13 @@ final class Readiness {
             return Optional.of(JobProblem.JOB_LEADER_UNREACHABLE.problem("the node knows no leader"));
         }
         if (!worker.isRegistered()) {
-            return isolation(worker).or(() -> Optional.of(JobProblem.WORKER_UNREGISTERED.problem("the node's worker is not registered yet")));
+            return isolation(worker)
+                    .or(() -> Optional.of(
+                            JobProblem.WORKER_UNREGISTERED.problem("the node's worker is not registered yet")));
         }
         if (worker.hasUnsavedStart()) {
-            return Optional.of(JobProblem.START_POSITIONS_UNSAVED.problem("no snapshot has the starting positions of the sources yet"));
+            return Optional.of(JobProblem.START_POSITIONS_UNSAVED.problem(
+                    "no snapshot has the starting positions of the sources yet"));
         }
         int id = worker.id();
         var program = ProgramStatus.stateOf(id, state);
@@ -57,7 +60,8 @@ final class Readiness {
             return Optional.empty();
         }
         return program.equals(ProgramStatus.CHECKING)
-                ? Optional.of(JobProblem.PROGRAM_UNCHECKED.problem("the node is checking its program against the last snapshot"))
+                ? Optional.of(JobProblem.PROGRAM_UNCHECKED.problem(
+                        "the node is checking its program against the last snapshot"))
                 : state.verdict(id)
                         .flatMap(ProgramVerdict::refusal)
                         .map(reason -> JobProblem.PROGRAM_REFUSED.problem("the node's program is refused: " + reason));
@@ -67,19 +71,20 @@ final class Readiness {
     Optional<Problem> isolation(WorkerProgress worker) {
         if (!worker.hasBegun() && leader.hasQuorum() && state.nodes().isEmpty() && state.hasRun()) {
             return Optional.of(
-                    JobProblem.JOB_LEADER_OUTDATED.problem("node " + node.nodeId()
-                            + " gets no work until the leader has numbered the nodes. If this lasts, the leader runs an earlier release of Gyre: upgrade the other nodes"));
+                    JobProblem.JOB_LEADER_OUTDATED.problem(
+                            "node " + node.nodeId()
+                                    + " gets no work until the leader has numbered the nodes. If this lasts, the leader runs an earlier release of Gyre: upgrade the other nodes"));
         }
         if (!worker.hasBegun()) {
-            return Optional.of(
-                    JobProblem.JOB_STATE_UNKNOWN.problem("node " + node.nodeId() + " does not know the state of the job yet: it is catching up with"
+            return Optional.of(JobProblem.JOB_STATE_UNKNOWN.problem(
+                    "node " + node.nodeId() + " does not know the state of the job yet: it is catching up with"
                             + " the leader, which needs a majority of the voters. A new node has to be added with add_node"
                             + ", and a new job needs nodes that were started without --cluster-state existing"));
         }
         return leader.hasQuorum()
                 ? Optional.empty()
-                : Optional.of(
-                        JobProblem.JOB_LEADER_UNREACHABLE.problem("node " + node.nodeId() + " knows no leader: it cannot reach a majority of the voters, or has"
+                : Optional.of(JobProblem.JOB_LEADER_UNREACHABLE.problem(
+                        "node " + node.nodeId() + " knows no leader: it cannot reach a majority of the voters, or has"
                                 + " been removed. Without such a majority the job commits nothing; start the nodes that are down,"
                                 + " and check the logs of those that run but do not answer"));
     }

@@ -118,10 +118,13 @@ final class RequestTracker {
     private static Optional<Outcome<Answered>> timeout(Pending entry, long nowNanos) {
         long age = nowNanos - entry.begunNanos;
         if (entry.receiver.isEmpty() && age >= LEADER_TIMEOUT.toNanos()) {
-            return Optional.of(new Outcome.Failed<>(new RpcError(
-                    ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    JobProblem.JOB_LEADER_UNREACHABLE.problem(entry.request.id() + " was not started: for " + LEADER_TIMEOUT
-                            + " this node has known no leader; retry when a majority of the voters is running"))));
+            return Optional.of(
+                    new Outcome.Failed<>(
+                            new RpcError(
+                                    ErrorCode.TEMPORARILY_UNAVAILABLE,
+                                    JobProblem.JOB_LEADER_UNREACHABLE.problem(
+                                            entry.request.id() + " was not started: for " + LEADER_TIMEOUT
+                                                    + " this node has known no leader; retry when a majority of the voters is running"))));
         }
         return age < TIMEOUT.toNanos()
                 ? Optional.empty()

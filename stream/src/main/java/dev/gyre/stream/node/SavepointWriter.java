@@ -90,8 +90,8 @@ final class SavepointWriter {
                     ? current.answer
                     : refused(
                             id,
-                            JobProblem.SAVEPOINT_IN_PROGRESS.problem("a savepoint is being written to " + current.folder.place()
-                                    + ": retry when it is finished"));
+                            JobProblem.SAVEPOINT_IN_PROGRESS.problem("a savepoint is being written to "
+                                    + current.folder.place() + ": retry when it is finished"));
         }
         var copy = new Copy(id, wanted);
         current = copy;
@@ -110,7 +110,8 @@ final class SavepointWriter {
         if (state.lastCommitted().isEmpty() && (state.savepoint().isPresent() || !state.hasRun())) {
             return refused(
                     id,
-                    JobProblem.NO_SNAPSHOT_YET.problem("the job has not committed a snapshot yet, and may need a savepoint to start from: retry after its first snapshot"));
+                    JobProblem.NO_SNAPSHOT_YET.problem(
+                            "the job has not committed a snapshot yet, and may need a savepoint to start from: retry after its first snapshot"));
         }
 
         var answer = new Promise<Answered>();
@@ -124,8 +125,9 @@ final class SavepointWriter {
                                 ? Answered.refused(id, JobProblem.SAVEPOINT_LOCATION_UNUSABLE.problem(error.text()))
                                 : Answered.failed(
                                         id,
-                                        JobProblem.SAVEPOINT_INCOMPLETE.problem("the savepoint in " + place + " is not deleted completely: " + error.text()
-                                                + ". Repeat the request")))));
+                                        JobProblem.SAVEPOINT_INCOMPLETE.problem(
+                                                "the savepoint in " + place + " is not deleted completely: "
+                                                        + error.text() + ". Repeat the request")))));
         return answer;
     }
 
@@ -172,7 +174,10 @@ final class SavepointWriter {
             if (!isStopped && !(taken.answer() instanceof Answer.Done)) {
                 end(taken);
             } else if (state.lastCommitted().isEmpty()) {
-                end(Answered.refused(id, JobProblem.NO_SNAPSHOT_YET.problem("the job stopped before its first snapshot, so there is nothing to save")));
+                end(Answered.refused(
+                        id,
+                        JobProblem.NO_SNAPSHOT_YET.problem(
+                                "the job stopped before its first snapshot, so there is nothing to save")));
             } else {
                 var snapshot = state.lastCommitted().orElseThrow();
                 inUse = OptionalLong.of(snapshot.snapshot());
@@ -226,7 +231,8 @@ final class SavepointWriter {
                 int groups = state.snapshotGroups().orElse(state.groups());
                 after(
                         folder.complete(groups, snapshot),
-                        saved -> end(new Answered(new Answer.Done(id, "snapshot " + saved.snapshot() + " is in " + folder.place()))));
+                        saved -> end(new Answered(
+                                new Answer.Done(id, "snapshot " + saved.snapshot() + " is in " + folder.place()))));
                 return;
             }
             var object = ends.firstKey();
@@ -249,11 +255,14 @@ final class SavepointWriter {
         private void fail(RpcError error) {
             folder.giveUp();
             if (hasFolder) {
-                var text = "the savepoint in " + folder.place() + " is incomplete: " + error.text() + ". Delete the folder";
+                var text = "the savepoint in " + folder.place() + " is incomplete: " + error.text()
+                        + ". Delete the folder";
                 end(Answered.failed(id, JobProblem.SAVEPOINT_INCOMPLETE.problem(text)));
             } else {
                 // Before it has a snapshot, the error is that of the request for one.
-                var problem = inUse.isPresent() ? JobProblem.SAVEPOINT_LOCATION_UNUSABLE.problem(error.text()) : error.problem();
+                var problem = inUse.isPresent()
+                        ? JobProblem.SAVEPOINT_LOCATION_UNUSABLE.problem(error.text())
+                        : error.problem();
                 end(Answered.refused(id, problem));
             }
         }

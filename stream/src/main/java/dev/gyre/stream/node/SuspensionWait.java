@@ -71,17 +71,19 @@ final class SuspensionWait {
                 .filter(part -> part.worker() < nodes.size()) // a local job may have been restarted with fewer nodes
                 .map(part -> ask(part.worker(), FIRST_PAUSE))
                 .toList();
-        return Promise.all(results).map(all -> all.stream()
-                .flatMap(result -> result.orThrow().stream())
-                .findFirst()
-                .map(problem -> Answered.failed(done.request(), problem))
-                .orElseGet(() -> new Answered(withUnconfirmed(done))));
+        return Promise.all(results)
+                .map(all -> all.stream()
+                        .flatMap(result -> result.orThrow().stream())
+                        .findFirst()
+                        .map(problem -> Answered.failed(done.request(), problem))
+                        .orElseGet(() -> new Answered(withUnconfirmed(done))));
     }
 
     private Answer withUnconfirmed(Answer.Done done) {
         return unconfirmed.isEmpty()
                 ? done
-                : new Answer.Done(done.request(), done.detail() + "; " + unconfirmed + " cannot confirm the last output");
+                : new Answer.Done(
+                        done.request(), done.detail() + "; " + unconfirmed + " cannot confirm the last output");
     }
 
     /** Asks a worker until it has a result, and returns the problem that fails the request, if any. */
@@ -92,7 +94,8 @@ final class SuspensionWait {
             if (outcome instanceof Outcome.Ok<JobMessage>(JobLastCommitOk(var progress, var failure))) {
                 return switch (progress) {
                     case PENDING -> askLater(worker, pause);
-                    case ENDED -> result(failure.map(why -> OperatorProblem.SINK_COMMIT_FAILED.problem(NOT_COMMITTED + why)));
+                    case ENDED ->
+                        result(failure.map(why -> OperatorProblem.SINK_COMMIT_FAILED.problem(NOT_COMMITTED + why)));
                     case UNKNOWN -> unknownAt(name, wasSuspended);
                 };
             }

@@ -151,7 +151,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
         Supplier<Timer> transportTimer = () -> node.timers().after(Duration.ZERO, new Signal.Carry());
         this.transport = settings.transportMode()
                 .open(new FrameTransport.Context(node, new FrameSender(node), transportTimer, this));
-        this.discovery = new PartitionDiscovery(settings.plan(), state, node.nodeId(), deployment, coordinator::observe);
+        this.discovery =
+                new PartitionDiscovery(settings.plan(), state, node.nodeId(), deployment, coordinator::observe);
         this.monitor = monitor;
         this.snapshotRequester = new SnapshotRequester(settings.control(), state, coordinator::observe);
         this.outputFolders = new OutputFolders(settings.plan(), program, state, deployment);
@@ -328,13 +329,14 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
         programCheck
                 .obstacle()
                 .filter(why -> state.isAlive(id()))
-                .ifPresent(why -> findings.add(
-                        JobProblem.SNAPSHOT_LOCATION_UNUSABLE.problem("node " + node.nodeId() + " gets no work until it can use its location of snapshots: " + why)));
+                .ifPresent(why -> findings.add(JobProblem.SNAPSHOT_LOCATION_UNUSABLE.problem(
+                        "node " + node.nodeId() + " gets no work until it can use its location of snapshots: " + why)));
         restoringSinceNanos.ifPresent(since -> {
             var elapsed = Duration.ofNanos(node.nowNanos() - since);
             if (elapsed.compareTo(NOTABLE_RESTORE) >= 0 && !reports.hasFailed()) {
-                findings.add(JobProblem.RESTORE_SLOW.problem("node " + node.nodeId() + " has been restoring its state from a snapshot for "
-                        + elapsed.toSeconds() + " s, and processes no records until it is done"));
+                findings.add(JobProblem.RESTORE_SLOW.problem(
+                        "node " + node.nodeId() + " has been restoring its state from a snapshot for "
+                                + elapsed.toSeconds() + " s, and processes no records until it is done"));
             }
         });
         return findings;
@@ -543,7 +545,8 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
 
     private void lastCommitEnded(Optional<RuntimeException> failure) {
         drainedSnapshot = lastSnapshot();
-        drainFailure = failure.map(cause -> PermanentFailure.in(cause).map(Throwable::getMessage).orElseGet(cause::toString))
+        drainFailure = failure.map(cause ->
+                        PermanentFailure.in(cause).map(Throwable::getMessage).orElseGet(cause::toString))
                 .map(ReportSender::shortened);
     }
 

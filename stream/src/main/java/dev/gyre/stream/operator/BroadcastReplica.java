@@ -209,9 +209,10 @@ public final class BroadcastReplica extends KeyedStateOperator<BroadcastReplica.
                 ? Optional.empty()
                 : Optional.of(new Notice(
                         late,
-                        OperatorProblem.LATE_BROADCAST_RECORDS.problem("were late and missed records of their time, most recently one with timestamp "
-                                + EventTime.instant(lastLateTime)
-                                + ": wait longer with maxOutOfOrderness(…) or idleAfter(…)")));
+                        OperatorProblem.LATE_BROADCAST_RECORDS.problem(
+                                "were late and missed records of their time, most recently one with timestamp "
+                                        + EventTime.instant(lastLateTime)
+                                        + ": wait longer with maxOutOfOrderness(…) or idleAfter(…)")));
     }
 
     @Override

@@ -166,7 +166,9 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
             var all = new ArrayList<>(notice().stream().toList());
             share.ifNearlyAll()
                     .ifPresent(summary -> all.add(new Notice(
-                            0, OperatorProblem.MOST_RECORDS_FAILING.problem("fails for nearly all records: " + summary + ". Check the program and its input"))));
+                            0,
+                            OperatorProblem.MOST_RECORDS_FAILING.problem("fails for nearly all records: " + summary
+                                    + ". Check the program and its input"))));
             return all;
         }
 
@@ -180,8 +182,8 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
                     ? Optional.empty()
                     : Optional.of(new Notice(
                             count,
-                            code.problem((diverts ? "failed and were diverted" : "failed and were skipped") + ", most recently \""
-                                    + last)));
+                            code.problem((diverts ? "failed and were diverted" : "failed and were skipped")
+                                    + ", most recently \"" + last)));
         }
     }
 

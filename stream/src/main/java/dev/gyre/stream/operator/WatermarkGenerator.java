@@ -423,12 +423,19 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
     public Optional<Notice> notice() {
         var slowest = slowest(partitions, nowNanos);
         long latest = unitCheckedIn == null ? NO_TIME : unitCheckedIn.latest;
-        if (unitWarning.isPresent() && latest != NO_TIME && bounds.unit().warning(latest).isEmpty()) {
+        if (unitWarning.isPresent()
+                && latest != NO_TIME
+                && bounds.unit().warning(latest).isEmpty()) {
             unitWarning = Optional.empty();
         }
         return unitWarning.isEmpty() && slowest.isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Notice(0, unitWarning.map(OperatorProblem.TIMESTAMP_UNIT_SUSPECT::problem).orElse(OperatorProblem.WATERMARK_WAITING.problem("")), slowest));
+                : Optional.of(new Notice(
+                        0,
+                        unitWarning
+                                .map(OperatorProblem.TIMESTAMP_UNIT_SUSPECT::problem)
+                                .orElse(OperatorProblem.WATERMARK_WAITING.problem("")),
+                        slowest));
     }
 
     @Override

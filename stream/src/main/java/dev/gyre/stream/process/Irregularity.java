@@ -7,18 +7,27 @@ import dev.gyre.stream.operator.Operator;
 
 /** The kinds of record that a {@link ProcessOperator} reports in the job's status. */
 enum Irregularity {
-    DROPPED(OperatorProblem.LATE_RECORDS_DROPPED, "were late and were dropped", "wait longer with maxOutOfOrderness(…), or divert them with lateTo(…)"),
-    DELIVERED(OperatorProblem.LATE_RECORDS_PROCESSED, 
+    DROPPED(
+            OperatorProblem.LATE_RECORDS_DROPPED,
+            "were late and were dropped",
+            "wait longer with maxOutOfOrderness(…), or divert them with lateTo(…)"),
+    DELIVERED(
+            OperatorProblem.LATE_RECORDS_PROCESSED,
             "were late and were processed out of order",
             "wait longer with maxOutOfOrderness(…), and with idleAfter(…) if a source has it"),
-    OVERTAKEN(OperatorProblem.RECORDS_OVERTAKEN, 
+    OVERTAKEN(
+            OperatorProblem.RECORDS_OVERTAKEN,
             "arrived after later records of their key had been released",
             "the input was idle or had ended, so they were processed out of order. Wait longer with idleAfter(…)"),
-    UNKNOWN_ROW(OperatorProblem.UNKNOWN_ROW_CHANGED, 
+    UNKNOWN_ROW(
+            OperatorProblem.UNKNOWN_ROW_CHANGED,
             "changed a row that had never been added or added one twice",
             "a function between the table and this operator has changed or is not deterministic, or the operator was"
                     + " added later. Rename the table and the operators after it, and read its input again"),
-    NULL(OperatorProblem.NULL_RECORDS_DROPPED, "were null and were dropped", "an earlier release has stored them. Remove such records with a filter");
+    NULL(
+            OperatorProblem.NULL_RECORDS_DROPPED,
+            "were null and were dropped",
+            "an earlier release has stored them. Remove such records with a filter");
 
     private final OperatorProblem code;
     private final String what;

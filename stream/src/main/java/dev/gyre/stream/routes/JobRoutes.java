@@ -130,7 +130,8 @@ public final class JobRoutes {
             new Route(
                     "/metrics",
                     Kind.READ,
-                    query -> metrics((job, all) -> RouteReply.of(PROMETHEUS, PrometheusText.of(all, job.latestFindings())))),
+                    query -> metrics(
+                            (job, all) -> RouteReply.of(PROMETHEUS, PrometheusText.of(all, job.latestFindings())))),
             new Route("/metrics.json", Kind.READ, query -> metrics((job, all) -> RouteReply.json(OK, all.toJson()))),
             new Route("/metrics.svg", Kind.READ, query -> metrics((job, all) -> RouteReply.of(SVG, job.draw(all)))),
             new Route("/history", Kind.READ, query -> diagnosis(Diagnosis::withoutDetails)),
@@ -167,7 +168,9 @@ public final class JobRoutes {
         if (route.isEmpty()) {
             var all = ROUTES.stream().map(Route::toString).collect(Collectors.joining(", "));
             return Optional.of(RouteReply.problem(
-                    RouteReply.NOT_FOUND, JobProblem.JOB_REQUEST_INVALID.problem("no endpoint at " + quote(request.path()) + "; the endpoints are " + all)));
+                    RouteReply.NOT_FOUND,
+                    JobProblem.JOB_REQUEST_INVALID.problem(
+                            "no endpoint at " + quote(request.path()) + "; the endpoints are " + all)));
         }
         return wrongMethod(request, route.get().kind.method());
     }
@@ -178,7 +181,9 @@ public final class JobRoutes {
         return method.equals(required) || (method.equals("HEAD") && required.equals("GET"))
                 ? Optional.empty()
                 : Optional.of(RouteReply.problem(
-                                RouteReply.WRONG_METHOD, JobProblem.JOB_REQUEST_INVALID.problem(request.path() + " requires " + required + ", not " + method))
+                                RouteReply.WRONG_METHOD,
+                                JobProblem.JOB_REQUEST_INVALID.problem(
+                                        request.path() + " requires " + required + ", not " + method))
                         .withHeader("Allow", required));
     }
 
@@ -210,7 +215,8 @@ public final class JobRoutes {
                 case Outcome.Unknown<MountedJob>(var error) -> completedFuture(RouteReply.problem(error));
             };
         } catch (BadRequest e) {
-            return completedFuture(RouteReply.problem(RouteReply.BAD_REQUEST, JobProblem.JOB_REQUEST_INVALID.problem(String.valueOf(e.getMessage()))));
+            return completedFuture(RouteReply.problem(
+                    RouteReply.BAD_REQUEST, JobProblem.JOB_REQUEST_INVALID.problem(String.valueOf(e.getMessage()))));
         }
     }
 
@@ -316,7 +322,8 @@ public final class JobRoutes {
     private static Call savepoint(QueryParameters query) throws BadRequest {
         var place = place(query, "POST /savepoint: folder must be the absolute path of a new folder, or a URL");
         return Call.of(
-                new JobMessage.JobSavepoint(place), job -> reply(job, job.handle().savepointAt(place)));
+                new JobMessage.JobSavepoint(place),
+                job -> reply(job, job.handle().savepointAt(place)));
     }
 
     private static Call deleteSavepoint(QueryParameters query) throws BadRequest {

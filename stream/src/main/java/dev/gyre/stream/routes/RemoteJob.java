@@ -86,7 +86,8 @@ public final class RemoteJob implements JobHandle {
     }
 
     private CompletableFuture<Answer> answer(JobRoute route) {
-        return change(route).thenApply(outcome -> codes.remember(Answered.of(route.method() + " " + route.path(), outcome)));
+        return change(route)
+                .thenApply(outcome -> codes.remember(Answered.of(route.method() + " " + route.path(), outcome)));
     }
 
     /** Requests the whole status, of which {@link JobStatus} shows a part. */
@@ -117,7 +118,9 @@ public final class RemoteJob implements JobHandle {
     @Override
     public CompletableFuture<Answer> rescale(int workers) {
         return workers < 1
-                ? completedFuture(codes.remember(Answered.refused("POST /rescale", JobProblem.INVALID_WORKER_COUNT.problem("a job needs at least 1 worker, not " + workers))))
+                ? completedFuture(codes.remember(Answered.refused(
+                        "POST /rescale",
+                        JobProblem.INVALID_WORKER_COUNT.problem("a job needs at least 1 worker, not " + workers))))
                 : answer(JobRoute.post("/rescale").with("workers", workers));
     }
 

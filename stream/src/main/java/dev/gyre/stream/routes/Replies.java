@@ -87,14 +87,14 @@ public final class Replies {
     /** Returns the error that the body of a node's reply is, if it is one. */
     public static Optional<RpcError> error(JsonNode body) {
         return body.path("type").asText().equals("error")
-                ? Optional.of(new RpcError(
-                        new ErrorCode(body.path("code").asInt()),
-                        problemIn(body, "text")))
+                ? Optional.of(new RpcError(new ErrorCode(body.path("code").asInt()), problemIn(body, "text")))
                 : Optional.empty();
     }
 
     private static Problem problemIn(JsonNode json, String textField) {
-        return new Problem(json.path("problem").asText(Problem.UNCLASSIFIED), json.path(textField).asText());
+        return new Problem(
+                json.path("problem").asText(Problem.UNCLASSIFIED),
+                json.path(textField).asText());
     }
 
     private static ErrorCode codeOf(int status) {

@@ -63,7 +63,8 @@ public record RouteReply(int status, String contentType, String body, SortedMap<
             case Answer.Elsewhere unknown ->
                 problem(
                         TIMED_OUT,
-                        JobProblem.JOB_REQUEST_TIMED_OUT.problem("there is no outcome yet; the request may still be carried out: check the job's status"));
+                        JobProblem.JOB_REQUEST_TIMED_OUT.problem(
+                                "there is no outcome yet; the request may still be carried out: check the job's status"));
         };
     }
 

@@ -67,7 +67,9 @@ public final class RouteService implements Service<RouteMessage, Void> {
             var others = jobs.tailMap("", false).navigableKeySet();
             var problem = name.isEmpty() ? " has no default job" : " has no job " + QueryParameters.quote(name);
             var advice = others.isEmpty() ? "send the request without naming one" : "name one of " + others;
-            return new Outcome.Failed<>(new RpcError(ErrorCode.NOT_SUPPORTED, JobProblem.JOB_NOT_FOUND.problem(node.nodeId() + problem + ": " + advice)));
+            return new Outcome.Failed<>(new RpcError(
+                    ErrorCode.NOT_SUPPORTED,
+                    JobProblem.JOB_NOT_FOUND.problem(node.nodeId() + problem + ": " + advice)));
         }
         return new Outcome.Ok<>(
                 new MountedJob(job.handle, job.graph::text, job.graph::svg, List.copyOf(jobs.navigableKeySet())));

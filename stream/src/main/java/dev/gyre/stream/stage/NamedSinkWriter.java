@@ -36,7 +36,8 @@ record NamedSinkWriter(String sink, Sink.Writer<Object> writer) implements Sink.
         try {
             return writer.statusFinding();
         } catch (RuntimeException e) {
-            return Optional.of(new SinkFinding(0, OperatorProblem.SINK_STATUS_FAILED.problem("cannot report its status: " + e)));
+            return Optional.of(
+                    new SinkFinding(0, OperatorProblem.SINK_STATUS_FAILED.problem("cannot report its status: " + e)));
         }
     }
 

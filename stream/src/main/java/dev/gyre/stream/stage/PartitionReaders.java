@@ -282,7 +282,11 @@ public final class PartitionReaders {
             var unreachable = namesWith(ReadStatus.UNREACHABLE);
             var warnings = new ArrayList<Problem>();
             describe(unreachable, OperatorProblem.PARTITION_UNREACHABLE, "cannot be read at the moment", warnings);
-            describe(namesWith(ReadStatus.GONE), OperatorProblem.PARTITION_GONE, "cannot be found any more; event time does not wait", warnings);
+            describe(
+                    namesWith(ReadStatus.GONE),
+                    OperatorProblem.PARTITION_GONE,
+                    "cannot be found any more; event time does not wait",
+                    warnings);
             if (asksSource) {
                 warnings.addAll(source.sourceFindings());
             }

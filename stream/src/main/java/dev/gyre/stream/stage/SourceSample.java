@@ -12,5 +12,4 @@ import java.util.List;
  * @param lag their lag together
  * @param findings their warnings, and those that the engine derives from their status
  */
-public record SourceSample(int partitions, int unreachable, Lag lag, List<Problem> findings) {
-}
+public record SourceSample(int partitions, int unreachable, Lag lag, List<Problem> findings) {}

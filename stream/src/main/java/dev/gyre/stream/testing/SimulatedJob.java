@@ -157,7 +157,9 @@ final class SimulatedJob {
         var node = run.nodeIds().get(turn % run.nodeIds().size());
         client.call(node, new JobMessage.Asked(new Request.Status("status")), POLL_INTERVAL)
                 .whenDone(outcome -> {
-                    if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing, var problem))) {
+                    if (outcome
+                            instanceof
+                            Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing, var problem))) {
                         status = Optional.of(standing);
                     }
                     if (isIn(JobPhase.COMPLETE) || isIn(JobPhase.SUSPENDED)) {
@@ -174,7 +176,8 @@ final class SimulatedJob {
 
     /** Returns the notices that the operators and sinks of all workers had when the job ended. */
     List<Problem> findings() {
-        return OperatorNotice.findings(notices.values().stream().flatMap(List::stream).toList());
+        return OperatorNotice.findings(
+                notices.values().stream().flatMap(List::stream).toList());
     }
 
     String jobName() {

@@ -320,11 +320,14 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
         if (dropped == 0) {
             return Optional.empty();
         }
-        return Optional.of(new Notice(
-                dropped,
-                OperatorProblem.LATE_RECORDS_DROPPED.problem("were late and were dropped, most recently one with timestamp " + EventTime.instant(lastDroppedTime)
-                        + " at watermark " + EventTime.instant(watermark)
-                        + ": wait longer with maxOutOfOrderness(…) or allowedLateness(…), or divert them with lateTo(…)")));
+        return Optional.of(
+                new Notice(
+                        dropped,
+                        OperatorProblem.LATE_RECORDS_DROPPED.problem(
+                                "were late and were dropped, most recently one with timestamp "
+                                        + EventTime.instant(lastDroppedTime)
+                                        + " at watermark " + EventTime.instant(watermark)
+                                        + ": wait longer with maxOutOfOrderness(…) or allowedLateness(…), or divert them with lateTo(…)")));
     }
 
     @Override

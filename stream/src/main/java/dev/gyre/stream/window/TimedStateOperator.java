@@ -118,9 +118,11 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
                 ? Optional.empty()
                 : Optional.of(new Notice(
                         0,
-                        OperatorProblem.ENDLESS_TIMERS_DISCARDED.problem("discarded timers that kept being set again at the end of the input, after firing each once:"
-                                + " that is right for periodic timers. To have more than " + TimerDrain.FREE_CALLS
-                                + " deadlines of a key fire, remove each from the state when it does")));
+                        OperatorProblem.ENDLESS_TIMERS_DISCARDED.problem(
+                                "discarded timers that kept being set again at the end of the input, after firing each once:"
+                                        + " that is right for periodic timers. To have more than "
+                                        + TimerDrain.FREE_CALLS
+                                        + " deadlines of a key fire, remove each from the state when it does")));
     }
 
     @Override

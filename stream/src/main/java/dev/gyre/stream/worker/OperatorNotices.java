@@ -114,8 +114,8 @@ public final class OperatorNotices {
                 .orElse(slowest.time());
         if (farthest > slowest.time() && slowest.quietNanos() >= REPORTED_SILENCE.toNanos()) {
             var at = slowest.time() == Long.MIN_VALUE ? "the start" : EventTime.instant(slowest.time());
-            return Optional.of(
-                    OperatorProblem.WATERMARK_WAITING.problem("event time waits at " + at + " for partition \"" + slowest.partition() + "\" of \"" + source
+            return Optional.of(OperatorProblem.WATERMARK_WAITING.problem(
+                    "event time waits at " + at + " for partition \"" + slowest.partition() + "\" of \"" + source
                             + "\", which has had no records for "
                             + Duration.ofNanos(slowest.quietNanos()).toSeconds()
                             + " s, while other partitions are at " + EventTime.instant(farthest)

@@ -168,9 +168,7 @@ final class SnapshotParticipant {
             return part.advance(stages::haveSinksCommitted);
         } catch (IllegalArgumentException e) {
             throw new PermanentFailure(
-                    operatorAtFault(e),
-                    "has state that cannot be stored in a snapshot: " + e.getMessage(),
-                    e);
+                    operatorAtFault(e), "has state that cannot be stored in a snapshot: " + e.getMessage(), e);
         }
     }
 

@@ -98,8 +98,8 @@ final class BucketCluster {
 
     String notices() {
         return Objects.requireNonNull(status().findings()).stream()
-                    .map(Problem::toString)
-                    .collect(Collectors.joining("\n"));
+                .map(Problem::toString)
+                .collect(Collectors.joining("\n"));
     }
 
     /** Gives a program to the nodes that start from now on. */

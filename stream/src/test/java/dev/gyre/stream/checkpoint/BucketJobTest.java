@@ -147,7 +147,9 @@ class BucketJobTest {
                         .call("n1", new JobControl.ResumeJob(), Duration.ofSeconds(1));
             });
         });
-        assertThat(old.notices()).contains(JobProblem.SNAPSHOT_POINTER_BLOCKED.id()).doesNotContain(JobProblem.JOB_FAILED.id());
+        assertThat(old.notices())
+                .contains(JobProblem.SNAPSHOT_POINTER_BLOCKED.id())
+                .doesNotContain(JobProblem.JOB_FAILED.id());
         assertThat(world.committed()).isEqualTo(60);
     }
 
@@ -177,7 +179,8 @@ class BucketJobTest {
         run(world.jobIn("a"), 24, cluster -> {
             cluster.at(4, () -> cluster.restartAll(world.jobIn("taken")));
             cluster.at(12, () -> {
-                assertThat(cluster.notices()).contains(JobProblem.SNAPSHOT_POINTER_BLOCKED.id(), "s3://bucket/taken/job-count");
+                assertThat(cluster.notices())
+                        .contains(JobProblem.SNAPSHOT_POINTER_BLOCKED.id(), "s3://bucket/taken/job-count");
                 cluster.restartAll(world.jobIn("a"));
                 world.feed(30);
             });

@@ -170,7 +170,15 @@ class CoordinatorTest extends Coordinating {
                         new Answer.Refused("who", "worker 5 is unknown"),
                         new Answer.Refused("up", "the job is neither suspended nor complete"),
                         new Answer.Refused("what", "no rescale is under way"));
-        assertThat(codes()).containsExactly(JobProblem.INVALID_WORKER_COUNT.id(), JobProblem.TOO_FEW_WORKERS.id(), JobProblem.INVALID_WORKER_COUNT.id(), JobProblem.INVALID_WORKER_COUNT.id(), JobProblem.WORKER_UNAVAILABLE.id(), JobProblem.JOB_NOT_STOPPED.id(), JobProblem.NO_RESCALE_IN_PROGRESS.id());
+        assertThat(codes())
+                .containsExactly(
+                        JobProblem.INVALID_WORKER_COUNT.id(),
+                        JobProblem.TOO_FEW_WORKERS.id(),
+                        JobProblem.INVALID_WORKER_COUNT.id(),
+                        JobProblem.INVALID_WORKER_COUNT.id(),
+                        JobProblem.WORKER_UNAVAILABLE.id(),
+                        JobProblem.JOB_NOT_STOPPED.id(),
+                        JobProblem.NO_RESCALE_IN_PROGRESS.id());
         assertThat(proposed).hasSize(7).allMatch(ControlEntry.Settle.class::isInstance);
     }
 

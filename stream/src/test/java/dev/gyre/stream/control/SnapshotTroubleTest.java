@@ -85,7 +85,8 @@ class SnapshotTroubleTest {
         assertThat(log.getFirst())
                 .isEqualTo("snapshots have been failing since snapshot 2 (failed: 1):"
                         + " worker 1: part-2 cannot be written: the" + " disk is full. The job keeps running, but a"
-                        + " failure would restart it from snapshot 1;" + " snapshots are retried automatically [snapshots-failing]");
+                        + " failure would restart it from snapshot 1;"
+                        + " snapshots are retried automatically [snapshots-failing]");
         assertThat(notices()).singleElement().asString().contains("since snapshot 2 (failed: 2)", "part-3");
         fails("the folder is gone");
         assertThat(log).hasSize(2);

@@ -156,7 +156,11 @@ class HostedSourceStageTest {
         readAfter(1);
 
         assertThat(reachedSecond).isEqualTo(100);
-        assertThat(stage.sample().findings()).singleElement().returns(OperatorProblem.PARTITION_GONE.id(), Problem::code).asString().contains("\"slow\"");
+        assertThat(stage.sample().findings())
+                .singleElement()
+                .returns(OperatorProblem.PARTITION_GONE.id(), Problem::code)
+                .asString()
+                .contains("\"slow\"");
     }
 
     @Test
@@ -207,6 +211,9 @@ class HostedSourceStageTest {
         slow.queued.addAll(List.of(-1L, -2L));
         readAfter(1);
 
-        assertThat(stage.findings()).anyMatch(found -> found.is(OperatorProblem.FAILED_RECORDS_SKIPPED) && found.text().startsWith("2 ") && found.text().contains("feeds"));
+        assertThat(stage.findings())
+                .anyMatch(found -> found.is(OperatorProblem.FAILED_RECORDS_SKIPPED)
+                        && found.text().startsWith("2 ")
+                        && found.text().contains("feeds"));
     }
 }

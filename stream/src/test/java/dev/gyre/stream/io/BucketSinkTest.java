@@ -200,7 +200,9 @@ class BucketSinkTest {
                 writer.write(LARGE, 0);
             }
             assertThat(written).isBetween(100, 200);
-            await().until(() -> writer.statusFinding().filter(found -> found.problem().is(OperatorProblem.BUCKET_UNAVAILABLE)).isPresent());
+            await().until(() -> writer.statusFinding()
+                    .filter(found -> found.problem().is(OperatorProblem.BUCKET_UNAVAILABLE))
+                    .isPresent());
 
             buckets.refuse(request -> false);
             writer.prepare(1);

@@ -119,7 +119,11 @@ class CompleteFilesTest {
         put("a", "1");
         try (var kit = SourceKit.of(followed.lines())) {
             kit.checkReplacement(() -> put("a", "2\n3"));
-            assertThat(kit.findings()).singleElement().returns(OperatorProblem.INPUT_FILE_REPLACED.id(), Problem::code).asString().contains("s3://bucket/in/a");
+            assertThat(kit.findings())
+                    .singleElement()
+                    .returns(OperatorProblem.INPUT_FILE_REPLACED.id(), Problem::code)
+                    .asString()
+                    .contains("s3://bucket/in/a");
         }
     }
 
@@ -194,7 +198,11 @@ class CompleteFilesTest {
         put("upload.tmp/2", "skipped");
         try (var kit = SourceKit.of(files.recursive().lines()).batch(10)) {
             assertThat(kit.run()).containsExactly("read");
-            assertThat(kit.findings()).singleElement().returns(OperatorProblem.INPUT_FILES_SKIPPED.id(), Problem::code).asString().contains("s3://bucket/in/upload.tmp/2");
+            assertThat(kit.findings())
+                    .singleElement()
+                    .returns(OperatorProblem.INPUT_FILES_SKIPPED.id(), Problem::code)
+                    .asString()
+                    .contains("s3://bucket/in/upload.tmp/2");
         }
     }
 
@@ -205,7 +213,9 @@ class CompleteFilesTest {
             assertThat(kit.run()).isEmpty();
             assertThat(kit.findings())
                     .singleElement()
-                    .returns(OperatorProblem.NO_INPUT_FILES.id(), Problem::code).asString().contains("s3://bucket/in");
+                    .returns(OperatorProblem.NO_INPUT_FILES.id(), Problem::code)
+                    .asString()
+                    .contains("s3://bucket/in");
         }
     }
 }

@@ -121,7 +121,11 @@ class FileSourceTest {
         assertThat(logged.linesWith(inbox.toString()))
                 .map(line -> line.replaceAll(".*/(\\S+) is not read: .*", "$1"))
                 .containsExactly("_committed_1", "a.txt.gz", "b.tmp", "current");
-        assertThat(files.sourceFindings()).singleElement().returns(OperatorProblem.INPUT_FILES_SKIPPED.id(), Problem::code).asString().contains("_committed_1", "3 more");
+        assertThat(files.sourceFindings())
+                .singleElement()
+                .returns(OperatorProblem.INPUT_FILES_SKIPPED.id(), Problem::code)
+                .asString()
+                .contains("_committed_1", "3 more");
     }
 
     @Test
@@ -180,7 +184,11 @@ class FileSourceTest {
         Files.setLastModifiedTime(Files.writeString(file, "one\n" + "x".repeat(8_188)), FileTime.fromMillis(1));
         var kit = SourceKit.of(TextFiles.in(inbox).following(SECOND));
         assertThat(kit.run()).containsExactly("one");
-        assertThat(kit.findings()).singleElement().returns(OperatorProblem.LAST_RECORD_INCOMPLETE.id(), Problem::code).asString().contains(file.toString());
+        assertThat(kit.findings())
+                .singleElement()
+                .returns(OperatorProblem.LAST_RECORD_INCOMPLETE.id(), Problem::code)
+                .asString()
+                .contains(file.toString());
     }
 
     /** Parses records that are enclosed in brackets, which cannot be nested. */
@@ -257,7 +265,11 @@ class FileSourceTest {
         append(file, "tw");
         Files.setLastModifiedTime(file, FileTime.fromMillis(1));
         assertThat(kit.run()).isEmpty();
-        assertThat(kit.findings()).singleElement().returns(OperatorProblem.LAST_RECORD_INCOMPLETE.id(), Problem::code).asString().contains(file.toString());
+        assertThat(kit.findings())
+                .singleElement()
+                .returns(OperatorProblem.LAST_RECORD_INCOMPLETE.id(), Problem::code)
+                .asString()
+                .contains(file.toString());
         assertThat(SourceKit.of(TextFiles.file(file).following(SECOND).lastLineAfter(SECOND))
                         .run())
                 .containsExactly("one", "tw");

@@ -45,8 +45,8 @@ class IoExamplesTest {
 
         var lines = new ArrayList<String>();
         try (var parts = Files.list(output)) {
-            for (var part :
-                    parts.filter(file -> !file.getFileName().toString().startsWith(".")).toList()) {
+            for (var part : parts.filter(file -> !file.getFileName().toString().startsWith("."))
+                    .toList()) {
                 assertThat(part.getFileName().toString()).matches("part-\\d{12}-\\d{5}");
                 lines.addAll(Files.readAllLines(part));
             }

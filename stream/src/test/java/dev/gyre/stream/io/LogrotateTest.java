@@ -282,7 +282,9 @@ class LogrotateTest {
                         var what = log.mode + ", " + name;
                         checkLines(what, run.lines, wasConcurrent && log.truncates());
                         if (log.truncates() || !hasCreationTimes) {
-                            softly.assertThat(run.warnings).as(what).allMatch(found -> found.is(OperatorProblem.INPUT_FILE_TRUNCATED));
+                            softly.assertThat(run.warnings)
+                                    .as(what)
+                                    .allMatch(found -> found.is(OperatorProblem.INPUT_FILE_TRUNCATED));
                         }
                         if (log.truncates() || hasCreationTimes) {
                             softly.assertThat(run.warnings.isEmpty())

@@ -174,7 +174,11 @@ class RotationTest {
         assertThat(run.warnings).isEmpty();
         append(rotated, "too late\n");
         assertThat(run.read()).isEmpty();
-        assertThat(run.warnings).singleElement().returns(OperatorProblem.ROTATED_FILE_WRITTEN_LATE.id(), Problem::code).asString().contains(rotated.toString(), "offset 4");
+        assertThat(run.warnings)
+                .singleElement()
+                .returns(OperatorProblem.ROTATED_FILE_WRITTEN_LATE.id(), Problem::code)
+                .asString()
+                .contains(rotated.toString(), "offset 4");
     }
 
     @Test
@@ -204,7 +208,11 @@ class RotationTest {
         var stray = Files.writeString(log.resolveSibling("app.log-20260301"), "between\n");
         touch(stray, 60);
         assertThat(run.read()).containsExactly("two");
-        assertThat(run.warnings).singleElement().returns(OperatorProblem.ROTATED_FILE_SKIPPED.id(), Problem::code).asString().contains(stray.toString());
+        assertThat(run.warnings)
+                .singleElement()
+                .returns(OperatorProblem.ROTATED_FILE_SKIPPED.id(), Problem::code)
+                .asString()
+                .contains(stray.toString());
 
         Files.delete(stray);
         run.warnings.clear();
@@ -302,6 +310,10 @@ class RotationTest {
         rotate("app.log.1", "three\n");
 
         assertThat(run.read()).containsExactly("two", "three");
-        assertThat(run.warnings).singleElement().returns(OperatorProblem.ROTATED_FILES_GAP.id(), Problem::code).asString().contains("app.log.1");
+        assertThat(run.warnings)
+                .singleElement()
+                .returns(OperatorProblem.ROTATED_FILES_GAP.id(), Problem::code)
+                .asString()
+                .contains("app.log.1");
     }
 }

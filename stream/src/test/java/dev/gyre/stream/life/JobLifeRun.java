@@ -309,7 +309,9 @@ final class JobLifeRun {
         for (int node : nodes) {
             client.call(Processes.name(node), new JobMessage.Asked(new Request.Status("s" + ++requests)), SOON)
                     .whenDone(outcome -> {
-                        if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing, var problem))) {
+                        if (outcome
+                                instanceof
+                                Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Standing standing, var problem))) {
                             told.add(standing);
                         }
                     });

@@ -65,7 +65,12 @@ class CompatibilityTest {
 
     private static String refusalCode(Program old, Program next) {
         var stored = new StoredState(Optional.of(old.manifest()), Set.of("n"), Set.of("n"));
-        return Compatibility.compare(stored, next).refusals().getFirst().problem().orElseThrow().code();
+        return Compatibility.compare(stored, next)
+                .refusals()
+                .getFirst()
+                .problem()
+                .orElseThrow()
+                .code();
     }
 
     @Test

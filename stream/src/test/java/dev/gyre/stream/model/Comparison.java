@@ -64,7 +64,8 @@ final class Comparison {
     }
 
     private boolean isExcused(Node node) {
-        return noticesOf(node).stream().anyMatch(Comparison::isExcuse) || (features.contains(Feature.RESUME) && node.has(Node.Trait.DEPENDS_ON_END));
+        return noticesOf(node).stream().anyMatch(Comparison::isExcuse)
+                || (features.contains(Feature.RESUME) && node.has(Node.Trait.DEPENDS_ON_END));
     }
 
     /** Returns whether the output of a node has to be exactly the expected one. */
@@ -137,7 +138,8 @@ final class Comparison {
                     .get()
                     .apply(node.inputs.stream().map(this::lastRows).toList()));
         }
-        boolean hasLostNothing = noticesOf(node).stream().noneMatch(problem -> problem.is(OperatorProblem.LATE_RECORDS_DROPPED));
+        boolean hasLostNothing =
+                noticesOf(node).stream().noneMatch(problem -> problem.is(OperatorProblem.LATE_RECORDS_DROPPED));
         return node.has(Node.Trait.CONVERGES) && isExact(node.inputs.getFirst()) && hasLostNothing
                 ? Optional.of(node.history().at(Long.MAX_VALUE))
                 : Optional.empty();

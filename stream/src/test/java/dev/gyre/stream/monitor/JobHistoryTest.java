@@ -21,15 +21,19 @@ class JobHistoryTest {
 
     private void start(long generation) {
         var assignment = Assignment.of(generation, 2, List.of(0));
-        history.decided(ANY_ENTRY, 
-                new Decision.GenerationStarted(generation, assignment, List.of(), List.of(), Optional.empty()), 0);
+        history.decided(
+                ANY_ENTRY,
+                new Decision.GenerationStarted(generation, assignment, List.of(), List.of(), Optional.empty()),
+                0);
     }
 
     private void snapshot(boolean isForUpgrade) {
         var operation = new Operation.Snapshot(1, 1, List.of(0), List.of(), List.of(), isForUpgrade, Optional.empty());
         history.decided(ANY_ENTRY, new Decision.SnapshotBegun(1, operation), 0);
-        history.decided(ANY_ENTRY, 
-                new Decision.SnapshotCommitted(new CommittedSnapshot(1, 1, 1, List.of(), List.of(), List.of())), 0);
+        history.decided(
+                ANY_ENTRY,
+                new Decision.SnapshotCommitted(new CommittedSnapshot(1, 1, 1, List.of(), List.of(), List.of())),
+                0);
     }
 
     private long recoveries() {

@@ -56,8 +56,10 @@ class JobMetersTest {
 
     private void update(Lag lag, PartitionMetrics... partitions) {
         var snapshots = new SnapshotMetrics(0, 0, Optional.empty(), Optional.empty(), 0);
-        meters.update(new JobSummary("job", JobPhase.RUNNING, 1, 2, 1, 0, 0, snapshots, Optional.empty())
-                .with(List.of(SourceStatus.of("in", partitions.length, 0, 0, 0, lag)), of(List.of(partitions))), List.of());
+        meters.update(
+                new JobSummary("job", JobPhase.RUNNING, 1, 2, 1, 0, 0, snapshots, Optional.empty())
+                        .with(List.of(SourceStatus.of("in", partitions.length, 0, 0, 0, lag)), of(List.of(partitions))),
+                List.of());
     }
 
     @Test

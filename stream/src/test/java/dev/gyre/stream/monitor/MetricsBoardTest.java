@@ -30,7 +30,10 @@ class MetricsBoardTest {
             board.checkSilence(List.of(0, 1), second * SECOND);
         }
 
-        assertThat(board.silenceNotices()).singleElement().asString().contains(JobProblem.WORKER_BLOCKED.id(), "worker 1");
+        assertThat(board.silenceNotices())
+                .singleElement()
+                .asString()
+                .contains(JobProblem.WORKER_BLOCKED.id(), "worker 1");
         assertThat(board.sources()).extracting(SourceStatus::recordsPerSecond).containsExactly(100.0);
         assertThat(board.measurements().workers())
                 .extracting(WorkerMetrics::busy)

@@ -33,17 +33,24 @@ class MetricsReportTest {
     @Test
     void warningsAreBoundedWithoutHidingThoseOfAnotherSourceOrCode() {
         var many = IntStream.range(0, 26)
-                .mapToObj(i -> new Warning("files", OperatorProblem.INPUT_FILE_TRUNCATED.problem((char) ('a' + i) + ".log was truncated"), 0))
+                .mapToObj(i -> new Warning(
+                        "files",
+                        OperatorProblem.INPUT_FILE_TRUNCATED.problem((char) ('a' + i) + ".log was truncated"),
+                        0))
                 .toList();
         var notices = MetricsReport.sum(List.of(
                         MetricsReport.of(List.of(), many),
-                        MetricsReport.of(List.of(), List.of(new Warning("table", "a row is ahead", 0, Optional.empty()),
-                                new Warning("files", OperatorProblem.ROTATED_FILE_LOST.problem("z.log"), 0)))))
+                        MetricsReport.of(
+                                List.of(),
+                                List.of(
+                                        new Warning("table", "a row is ahead", 0, Optional.empty()),
+                                        new Warning("files", OperatorProblem.ROTATED_FILE_LOST.problem("z.log"), 0)))))
                 .notices();
         assertThat(notices)
                 .hasSize(12)
                 .endsWith(
-                        OperatorProblem.INPUT_FILE_TRUNCATED.problem("source \"files\": j.log was truncated (and 16 more like it)"),
+                        OperatorProblem.INPUT_FILE_TRUNCATED.problem(
+                                "source \"files\": j.log was truncated (and 16 more like it)"),
                         Problem.unclassified("source \"table\": a row is ahead"),
                         OperatorProblem.ROTATED_FILE_LOST.problem("source \"files\": z.log"));
     }

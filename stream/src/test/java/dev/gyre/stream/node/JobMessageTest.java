@@ -63,7 +63,8 @@ class JobMessageTest {
 
     private static final MetricsReport SOURCES = new MetricsReport(
             List.of(SourceStatus.of("lines", 2, 1, 300, 12.5, Lag.ofBytes(7))),
-            List.of(new MetricsReport.Warning("lines", OperatorProblem.INPUT_FILE_TRUNCATED.problem("a.log was truncated"), 1)),
+            List.of(new MetricsReport.Warning(
+                    "lines", OperatorProblem.INPUT_FILE_TRUNCATED.problem("a.log was truncated"), 1)),
             Optional.of(new Measurements(
                     List.of(new PartitionMetrics(
                             "lines",
@@ -133,7 +134,10 @@ class JobMessageTest {
         REQUESTS.forEach(request -> messages.add(new JobMessage.Asked(request)));
         ANSWERS.forEach(answer -> messages.add(new JobMessage.Answered(answer)));
         messages.add(new JobMessage.Solicited(
-                new Solicitation(3, List.of(0, 1)), Optional.of("slow"), Optional.of(SOURCES), Optional.of("rescale-slow")));
+                new Solicitation(3, List.of(0, 1)),
+                Optional.of("slow"),
+                Optional.of(SOURCES),
+                Optional.of("rescale-slow")));
         messages.add(new JobMessage.Woken());
         OBSERVATIONS.forEach(observation -> messages.add(new JobMessage.Observed(2, observation)));
         for (var message : messages) {

@@ -103,9 +103,7 @@ class WatermarkGeneratorTest {
         assertThat(recorder.order).containsExactly("10@10", "8@8", "50@50", "epoch 47");
         assertThat(generator.recordNotices())
                 .extracting(notice -> notice.count() + " " + notice.problem().code())
-                .containsExactly(
-                        "1 late-records-dropped",
-                        "2 future-records-dropped");
+                .containsExactly("1 late-records-dropped", "2 future-records-dropped");
     }
 
     @Test
@@ -116,7 +114,8 @@ class WatermarkGeneratorTest {
         for (int i = 0; i < FutureLimits.CONFIRMATIONS; i++) {
             batchOf(generator, "a", 0, 1_700_000_000L * 1_000_000_000 + i);
         }
-        assertThat(generator.notices()).noneMatch(notice -> notice.problem().is(OperatorProblem.TIMESTAMP_UNIT_SUSPECT));
+        assertThat(generator.notices())
+                .noneMatch(notice -> notice.problem().is(OperatorProblem.TIMESTAMP_UNIT_SUSPECT));
     }
 
     @Test

@@ -44,7 +44,9 @@ class EarlierNodesTest {
 
     @Test
     void serverWithoutThePrefixIsRecognized() {
-        assertThat(EarlierNodes.lacksPrefix(RouteReply.problem(404, "no endpoint at \"/job/status\""))).isTrue();
-        assertThat(EarlierNodes.lacksPrefix(RouteReply.problem(404, "no endpoint at \"/other\""))).isFalse();
+        assertThat(EarlierNodes.lacksPrefix(RouteReply.problem(404, "no endpoint at \"/job/status\"")))
+                .isTrue();
+        assertThat(EarlierNodes.lacksPrefix(RouteReply.problem(404, "no endpoint at \"/other\"")))
+                .isFalse();
     }
 }

@@ -183,8 +183,7 @@ class ChangedTablesTest {
         run.resumeAs(derived(9, operator))
                 .partition("in", 0, Reading.of("b=0@20"))
                 .finish();
-        assertThat(Reading.notices(run))
-                .anyMatch(text -> text.matches("it.* unknown-row-changed"));
+        assertThat(Reading.notices(run)).anyMatch(text -> text.matches("it.* unknown-row-changed"));
     }
 
     @Test

@@ -74,9 +74,7 @@ class QuietInputTest {
                     .silence()
                     .finish();
             assertThat(Reading.output(run)).containsExactlyInAnyOrder("a +1@14", "a 1 -> 2@14", "b +1@11");
-            assertThat(Reading.notices(run))
-                    .isNotEmpty()
-                    .containsOnly("count records-overtaken");
+            assertThat(Reading.notices(run)).isNotEmpty().containsOnly("count records-overtaken");
         });
     }
 
@@ -213,7 +211,6 @@ class QuietInputTest {
                 .partition("in", 0, Reading.of("a=1@100"))
                 .finish();
         run.resumeAs(job).partition("in", 0, Reading.of("b=1@10")).finish();
-        assertThat(Reading.notices(run))
-                .contains("rows late-records-processed");
+        assertThat(Reading.notices(run)).contains("rows late-records-processed");
     }
 }

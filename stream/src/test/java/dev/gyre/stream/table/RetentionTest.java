@@ -72,9 +72,7 @@ class RetentionTest {
                 .partition("in", 0, Reading.of("a=1@50"))
                 .finish();
         assertThat(outputOfA(run)).isEmpty();
-        assertThat(Reading.notices(run))
-                .isNotEmpty()
-                .containsOnly("count late-records-dropped");
+        assertThat(Reading.notices(run)).isNotEmpty().containsOnly("count late-records-dropped");
     }
 
     @Test

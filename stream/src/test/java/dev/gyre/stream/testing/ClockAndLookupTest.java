@@ -120,7 +120,8 @@ class ClockAndLookupTest {
                 () -> run.client()
                         .call("n0", new JobMessage.Asked(request), Duration.ofSeconds(1))
                         .whenDone(outcome -> {
-                            if (outcome instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(var answer, var problem))) {
+                            if (outcome
+                                    instanceof Outcome.Ok<JobMessage>(JobMessage.Answered(var answer, var problem))) {
                                 answers.add(answer);
                             }
                         }));

@@ -31,8 +31,7 @@ class SourceExamplesTest {
     private final Queue<Long> results = new ConcurrentLinkedQueue<>();
 
     private static LocalJob start(Consumer<Job.Flow> flow) throws InterruptedException {
-        return LocalJob.start(
-                Job.named("journal", flow), JobSettings.workers(2).withRestarts(0));
+        return LocalJob.start(Job.named("journal", flow), JobSettings.workers(2).withRestarts(0));
     }
 
     @Test
@@ -61,7 +60,9 @@ class SourceExamplesTest {
             await().untilAsserted(() -> assertThat(
                             running.fetchStatus().join().orThrow().findings())
                     .singleElement()
-                    .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code).asString().contains("numbers", "entry 1 of a: two"));
+                    .returns(OperatorProblem.FAILED_RECORDS_SKIPPED.id(), Problem::code)
+                    .asString()
+                    .contains("numbers", "entry 1 of a: two"));
             await().until(() -> results.size() == 2);
         }
     }

@@ -316,7 +316,9 @@ class JobFrameCodecTest {
                 .hasMessageContaining(Unknown.class.getName() + " is not among the types")
                 .hasMessageContaining("register it where the job is built, with flow.types(Unknown.class)");
         assertThatThrownBy(() -> codec.encode(new Frame.Partition(1, 0, 2, "p1", new Unknown(1))))
-                .isInstanceOfSatisfying(IllegalArgumentException.class, e -> assertThat(UnsendableFrame.operatorOf(e)).isEqualTo("left"))
+                .isInstanceOfSatisfying(
+                        IllegalArgumentException.class,
+                        e -> assertThat(UnsendableFrame.operatorOf(e)).isEqualTo("left"))
                 .hasMessageContaining("position in partition \"p1\" of \"left\"")
                 .hasMessageContaining(".types(Unknown.class)");
         assertThatThrownBy(() -> codec.encode(new Frame.Left(1, 2, Map.of("out", new Unknown(1)))))

@@ -48,7 +48,8 @@ class SlidingWindowsTest {
     }
 
     private static EventTimeOperator.Settings settings(boolean isOrderFree) {
-        return new EventTimeOperator.Settings("w", 0, Set.of(0), isOrderFree, () -> EventTimeOperator.Readers.NO_WINDOWS);
+        return new EventTimeOperator.Settings(
+                "w", 0, Set.of(0), isOrderFree, () -> EventTimeOperator.Readers.NO_WINDOWS);
     }
 
     @ParameterizedTest

@@ -96,7 +96,8 @@ class TimerDrainTest {
     void periodicTimerFiresOnceAndKeepsTheStateOfThatCall() {
         var timers = end(true, List.of(10L));
         assertThat(recorder.out).extracting(Recorder.Out::value).containsExactly(10L);
-        assertThat(timers.notice().orElseThrow().problem().code()).isEqualTo(OperatorProblem.ENDLESS_TIMERS_DISCARDED.id());
+        assertThat(timers.notice().orElseThrow().problem().code())
+                .isEqualTo(OperatorProblem.ENDLESS_TIMERS_DISCARDED.id());
         int hash = KeyHash.of(1L);
         var entry = ((TimerState) timers.release(hash >>> 29).orElseThrow()).entry(1L, hash);
         assertThat(entry.state).isEqualTo(List.of(20L));

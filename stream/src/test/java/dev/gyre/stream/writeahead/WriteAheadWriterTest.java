@@ -204,7 +204,9 @@ class WriteAheadWriterTest {
                 SinkKit.of(new LineSink(store, DEFAULTS), 1, SinkEnvironment.UNKNOWN.withOnError(OnError.SKIP))) {
             write(kit, "bad 1", "a", "bad 2");
             kit.snapshot();
-            assertThat(kit.findings()).extracting(Problem::code).containsExactly(OperatorProblem.REFUSED_RECORDS_SKIPPED.id());
+            assertThat(kit.findings())
+                    .extracting(Problem::code)
+                    .containsExactly(OperatorProblem.REFUSED_RECORDS_SKIPPED.id());
             assertThat(kit.notices())
                     .containsExactly(
                             new SinkNotice(2, "were refused and skipped, most recently the line bad 2: a line is bad"));

@@ -190,7 +190,8 @@ public final class JobClient implements PeriodicSavepoints.Store {
         return switch (answered.answer()) {
             case Answer.Done done -> Optional.empty();
             case Answer.Refused refused -> answered.reason().map(Problem::toString);
-            case Answer.Failed failed -> throw new IOException(answered.reason().orElseThrow().toString());
+            case Answer.Failed failed ->
+                throw new IOException(answered.reason().orElseThrow().toString());
             default -> throw new IOException("it is unknown whether " + location + " has been deleted");
         };
     }

@@ -57,7 +57,8 @@ public record JobState(
     /** Returns why the output of a suspension is not committed, if it is not. */
     Optional<String> uncommittedOutput() {
         return findings.stream()
-                .filter(one -> one.is(OperatorProblem.SINK_COMMIT_PENDING) || one.is(OperatorProblem.SINK_COMMIT_FAILED))
+                .filter(one ->
+                        one.is(OperatorProblem.SINK_COMMIT_PENDING) || one.is(OperatorProblem.SINK_COMMIT_FAILED))
                 .findFirst()
                 .map(Problem::toString);
     }

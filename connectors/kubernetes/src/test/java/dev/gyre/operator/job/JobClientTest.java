@@ -140,16 +140,22 @@ class JobClientTest {
     @Test
     void savepointIsRequestedAgainWhileAnotherIsWritten() throws Exception {
         awaitPhase(JobState.Phase.RUNNING);
-        var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), node.address().port());
+        var address = new InetSocketAddress(
+                InetAddress.getLoopbackAddress(), node.address().port());
         var real = new NodeClient(access).to("n0", address);
-        var busy = JsonNodeFactory.instance.objectNode().put("type", "job_route_ok").put("status", 409);
+        var busy = JsonNodeFactory.instance
+                .objectNode()
+                .put("type", "job_route_ok")
+                .put("status", 409);
         busy.put("contentType", "application/json").putObject("headers");
         busy.put("body", """
                 {"type":"refused","request":"r","reason":"any text","problem":"savepoint-in-progress"}""");
-        Connection connection = (message, timeout) -> message.path("path").asText().equals("/savepoint")
-                ? CompletableFuture.completedFuture(new Outcome.Ok<>(busy))
-                : real.send(message, timeout);
-        var client = JobClient.connect(new TreeMap<>(Map.of("n0", new JobClient.Endpoint(connection, Optional.empty()))));
+        Connection connection =
+                (message, timeout) -> message.path("path").asText().equals("/savepoint")
+                        ? CompletableFuture.completedFuture(new Outcome.Ok<>(busy))
+                        : real.send(message, timeout);
+        var client =
+                JobClient.connect(new TreeMap<>(Map.of("n0", new JobClient.Endpoint(connection, Optional.empty()))));
 
         assertThatIOException()
                 .isThrownBy(() -> client.savepoint(folder.resolve("saved").toString()))

@@ -47,7 +47,8 @@ final class BlockingWorkPool {
         if (!budget.tryReserve(weight)) {
             return Promise.of(Outcome.of(new RpcError(
                     ErrorCode.TEMPORARILY_UNAVAILABLE,
-                    NodeProblem.NODE_OVERLOADED.problem("the requests that wait for background tasks of " + nodeId + " take too much memory"))));
+                    NodeProblem.NODE_OVERLOADED.problem(
+                            "the requests that wait for background tasks of " + nodeId + " take too much memory"))));
         }
         return threads.call(() -> Outcome.attempt(work), () -> budget.release(weight));
     }
