@@ -1,5 +1,6 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.writeahead.Destination;
@@ -43,6 +44,7 @@ final class AppendDestination implements Destination<Row> {
     private final boolean startsWithBatches;
 
     private volatile boolean lackedCommitTable;
+    private volatile Optional<Problem> missingMarks = Optional.empty();
 
     /** The result of a transaction. A refusal is not thrown, because that would end the {@link ConnectionThread}. */
     private record Result(boolean hadMark, Optional<RefusalException> refusal) {}
@@ -153,6 +155,7 @@ final class AppendDestination implements Destination<Row> {
                     + " in its snapshot, but this database lacks the job's marks in gyre_commits. If the"
                     + " table was copied from another database, check it for duplicates of these rows");
             log.warn("\"{}\" {}", sink, problem);
+            missingMarks = Optional.of(problem);
         }
         return mark;
     }
@@ -218,6 +221,11 @@ final class AppendDestination implements Destination<Row> {
             return Optional.of(new StoredBatch(name, snapshot, target(), List.of(), rows, pieces));
         }
         return Optional.empty();
+    }
+
+    @Override
+    public Optional<Problem> finding() {
+        return output.finding().or(() -> missingMarks);
     }
 
     @Override

@@ -145,7 +145,7 @@ class SinkDatabasesTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = false)
+    @ValueSource(booleans = {false, true})
     void sessionIsReportedWhileItAltersInvalidValues(boolean appends) throws SQLException {
         var tables = Database.MARIADB.fresh();
         tables.run("CREATE TABLE t (code VARCHAR(3) PRIMARY KEY)");

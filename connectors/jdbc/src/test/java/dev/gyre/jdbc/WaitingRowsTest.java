@@ -3,6 +3,8 @@ package dev.gyre.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Problem;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.codec.Types;
@@ -65,10 +67,11 @@ class WaitingRowsTest {
     }
 
     @Test
-    void firstRowsAreRepeatedInAnotherDatabase() throws SQLException {
+    void firstRowsThatAreRepeatedInAnotherDatabaseAreReported() throws SQLException {
         kit.tell();
         kit.restart(moved());
         assertThat(trips()).containsExactly("from 1 to 1 null", "from 1 to 1 null");
+        assertThat(kit.findings()).extracting(Problem::code).containsExactly(OperatorProblem.COMMIT_MARKS_MISSING.id());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.gyre.stream.writeahead;
 
+import dev.gyre.core.Problem;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -99,6 +100,16 @@ public interface Destination<R> {
      * @return the batch, or empty if the connector does not know the format
      */
     default Optional<StoredBatch> migrate(Object stored) {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns a notice for the job's status, worded to follow the name of the sink. A notice of refused records takes
+     * its place. This method is called on any thread, and must not block. The default implementation returns empty.
+     *
+     * @since 0.4.0
+     */
+    default Optional<Problem> finding() {
         return Optional.empty();
     }
 

@@ -166,7 +166,7 @@ public final class WriteAheadWriter<T> implements Sink.Writer<T> {
 
     @Override
     public Optional<SinkFinding> statusFinding() {
-        return refusals.finding();
+        return refusals.finding().or(() -> destination.finding().map(problem -> new SinkFinding(0, problem)));
     }
 
     /**
