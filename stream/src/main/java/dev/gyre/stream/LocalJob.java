@@ -393,10 +393,11 @@ public final class LocalJob implements JobHandle, AutoCloseable {
      * <p>If the settings name the folder of an earlier run, the job continues according to how that run ended:
      *
      * <ul>
-     * <li>If it was closed or crashed, the job resumes from the last committed snapshot.
+     * <li>If it was closed or crashed, the job resumes from the last committed snapshot. Partitions that had ended
+     *     by then are read further only by the next run, as the status says when this one completes.
      * <li>If it had completed, the job keeps its state, reads whatever has been added to its sources, and completes
      *     again. Windows fired when the input ended, so added records that belong to such a window can produce a
-     *     second, partial result for it.
+     *     second, partial result for it. The status then shows {@code windows-reopened}.
      * <li>If it was suspended, the job stays suspended until {@link #resume} is called.
      * </ul>
      *

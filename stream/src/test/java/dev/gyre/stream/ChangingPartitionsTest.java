@@ -2,7 +2,9 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.SourceStatus;
@@ -108,7 +110,9 @@ class ChangingPartitionsTest {
             running.await();
             assertThat(read).containsExactly(2L);
             assertThat(running.sources()).containsExactly(SourceStatus.of("in", 0, 0, 1, 0, Lag.UNKNOWN));
-            assertThat(((Answer.Standing) running.status().join()).notices())
+            assertThat(running.fetchStatus().join().orThrow().findings())
+                    .filteredOn(found -> !found.is(OperatorProblem.WINDOWS_REOPENED))
+                    .map(Problem::text)
                     .containsExactly("source \"in\": live was truncated");
         }
         source.deselected.clear();

@@ -1,13 +1,17 @@
 package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Keyed;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.control.Answer;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.io.Sinks;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,6 +92,10 @@ class ReadingOnTest {
         assertThat(answer.get()).isInstanceOf(Answer.Done.class);
     }
 
+    private static List<String> codes(LocalJob running) {
+        return running.fetchStatus().join().orThrow().findings().stream().map(Problem::code).toList();
+    }
+
     private interface Operation {
         void run(LocalJob running) throws Exception;
     }
@@ -162,10 +170,37 @@ class ReadingOnTest {
             try (var running =
                     LocalJob.start(job.apply(run), LocalJob.Settings.workers(2).durableIn(folder))) {
                 running.await();
+                assertThat(codes(running)).isEqualTo(run == 1 ? List.of() : List.of(OperatorProblem.WINDOWS_REOPENED.id()));
             }
+        }
+        try (var withoutNewInput = LocalJob.start(job.apply(4), LocalJob.Settings.workers(2).durableIn(folder))) {
+            withoutNewInput.await();
+            assertThat(codes(withoutNewInput)).isEmpty();
         }
         for (long start = 0; start < 4 * SHORT; start += 30) {
             assertThat(results).containsEntry(start, 2 * Math.min(30, 4 * SHORT - start));
+        }
+    }
+
+    @Test
+    void completionOfAnInterruptedRunSaysThatAddedInputIsLeftToTheNext() throws Exception {
+        try (var running = start(2)) {
+            await().atMost(Duration.ofSeconds(30)).until(() -> counts.equals(numbers.ends));
+            done(running.snapshot()); // the end of the short partition is reported before this one is
+            done(running.snapshot());
+        }
+        numbers.ends.put("short", 2 * SHORT);
+        try (var running = start(2)) {
+            assertThat(codes(running)).isEmpty();
+            numbers.done.add("long");
+            running.awaitComplete();
+            assertThat(counts).containsEntry("short", SHORT);
+            assertThat(codes(running)).containsExactly(JobProblem.INTERRUPTED_RUN_COMPLETED.id());
+
+            done(running.resume());
+            running.awaitComplete();
+            assertThat(counts).containsEntry("short", 2 * SHORT);
+            assertThat(codes(running)).isEmpty();
         }
     }
 }

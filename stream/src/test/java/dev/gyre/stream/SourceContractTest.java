@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -154,6 +155,40 @@ class SourceContractTest {
             script.at(13, () -> assertThat(windows).containsExactly(2L, 1L, 1L, 1L));
         });
         assertThat(late).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void laterUnionWaitsDuringTheOutageOfAnIdlePartition(boolean hasLookup) {
+        var other = new Shards();
+        source.append("a", 0L);
+        other.append("b", 0L);
+        UnaryOperator<Stream<Long>> timed = minutes -> minutes.assignMillis(minute -> EPOCH_MILLIS + 60_000 * minute)
+                .idleAfter(Duration.ofSeconds(1))
+                .inOrder();
+        var job = Job.named("minutes", 16, flow -> {
+            var keyed = timed.apply(flow.source("in", source))
+                    .keyBy("minute", minute -> minute)
+                    .fold("last", 0L, (Long last, Long minute) -> minute);
+            if (hasLookup) {
+                keyed = keyed.mapAsync("lookup", 4, Duration.ofSeconds(5), CompletableFuture::completedFuture);
+            }
+            keyed.values()
+                    .union(timed.apply(flow.source("other", other)))
+                    .keyBy("all", minute -> 0)
+                    .window(Windows.tumbling(Duration.ofMinutes(1)))
+                    .count("count")
+                    .values()
+                    .sink("out", Sinks.forEach(window -> windows.add(window.value())));
+        });
+
+        simulate(job, script -> {
+            script.at(0, () -> source.shard("a").statusAtEnd = ReadStatus.UNREACHABLE);
+            script.at(0.5, () -> source.append("a", 1L, 2L, 3L));
+            script.at(0.5, () -> other.append("b", 10L));
+            script.at(4, () -> source.shard("a").statusAtEnd = ReadStatus.CAUGHT_UP);
+            script.at(8, () -> assertThat(windows).containsExactly(2L, 1L, 1L, 1L));
+        });
     }
 
     /** Each worker reads two partitions. In one of the cases, it polls the one that is ahead first. */

@@ -31,6 +31,12 @@ public enum OperatorProblem implements ProblemCode {
     WATERMARK_WAITING,
     /** A window sends updates to another, which counts them in addition to the results that they replace. */
     WINDOW_COUNTS_UPDATES,
+    /** Records have arrived after the end of the input had fired all windows, so a window may have a second, partial result. */
+    WINDOWS_REOPENED,
+    /** Keys share a default value of their state, because it cannot be copied. */
+    DEFAULT_STATE_SHARED,
+    /** State that cannot be copied keeps any change that a failed record has made in place. */
+    STATE_NOT_ROLLED_BACK,
     /** Timers that kept being set again at the end of the input were discarded. */
     ENDLESS_TIMERS_DISCARDED,
     /** A table's changes concerned a row that had never been added, or added one twice. */

@@ -56,6 +56,8 @@ public final class RestoredState {
 
     private final RestoredLocations locations = new RestoredLocations();
     private boolean awaitsTypes;
+    private List<String> endedInSnapshot = List.of();
+    private List<String> stillEnded = List.of();
 
     /** Creates an empty state, as for a job that starts without a snapshot. */
     public RestoredState(Types types) {
@@ -268,6 +270,18 @@ public final class RestoredState {
     /** Records the partitions that were finished when the snapshot began. */
     void finished(Collection<PartitionId> partitions) {
         finished.addAll(partitions);
+    }
+
+    /** Records the sources that had ended when the snapshot began, and those that this generation does not read. */
+    void endedSources(List<String> inSnapshot, List<String> now) {
+        endedInSnapshot = inSnapshot;
+        stillEnded = now;
+    }
+
+    /** Returns whether the input from {@code sources} had ended in the snapshot, and is now read further. */
+    public boolean isReopened(Collection<String> sources) {
+        var former = sources.stream().filter(this::hasSource).toList();
+        return !former.isEmpty() && endedInSnapshot.containsAll(former) && !stillEnded.containsAll(sources);
     }
 
     /** Returns whether a partition was finished, and the snapshot lacks its final position. */

@@ -57,6 +57,7 @@ public final class SnapshotRouter implements SnapshotStore {
     private final OpenStores stores;
     private final BucketGates gates;
     private final FileSweeper fileSweeper;
+    private final FolderWatch folderWatch;
     private final WriteActivity writes = new WriteActivity();
     private final TreeMap<String, FallbackReader> readers = new TreeMap<>();
 
@@ -92,6 +93,7 @@ public final class SnapshotRouter implements SnapshotStore {
         this.state = state;
         this.stores = new OpenStores(factory, home);
         this.fileSweeper = new FileSweeper(state);
+        this.folderWatch = new FolderWatch(state);
         this.gates = new BucketGates(state, stores, plan, node::nowNanos, onChange, onRefusal);
     }
 
@@ -140,6 +142,22 @@ public final class SnapshotRouter implements SnapshotStore {
             Pointer.requireConditions(objects, bucket.location());
             return true;
         });
+    }
+
+    /** Checks now and then that the last snapshot still exists, if it is in a snapshot folder. Call this periodically. */
+    public void watchFolder(boolean isLeader) {
+        if (isLeader
+                && location().flatMap(SnapshotLocation::folder).isPresent()
+                && stores.isConfigured(LocationFact.of(state.snapshotProgram()))) {
+            folderWatch.tick(stores.configured(), node.nowNanos());
+        } else {
+            folderWatch.clear();
+        }
+    }
+
+    /** Returns a notice while {@link #watchFolder} misses a file. */
+    public Optional<Problem> folderNotice() {
+        return folderWatch.notice();
     }
 
     /** Returns whether the current generation writes its snapshots to a bucket. */

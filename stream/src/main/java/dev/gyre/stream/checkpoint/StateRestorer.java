@@ -60,7 +60,10 @@ public final class StateRestorer {
         this.origin = origin;
         this.restored = new RestoredState(types);
         restored.readBroadcastsOf(plan);
-        started.snapshot().ifPresent(snapshot -> restored.finished(snapshot.finished()));
+        started.snapshot().ifPresent(snapshot -> {
+            restored.finished(snapshot.finished());
+            restored.endedSources(snapshot.finishedSources(), started.finishedSources());
+        });
         if (origin != SnapshotOrigin.THIS_RUN) {
             restored.markFromEarlierRun();
         }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,8 +62,15 @@ final class Copier {
 
     private final Types types;
     private final Unknown unknown;
+    private final Consumer<Object> onShared;
 
     Copier(Types types, Unknown unknown) {
+        this(types, unknown, shared -> {});
+    }
+
+    /** Creates a copier that passes to {@code onShared} each mutable object that it tries in vain to copy. */
+    Copier(Types types, Unknown unknown, Consumer<Object> onShared) {
+        this.onShared = onShared;
         this.types = types;
         this.unknown = unknown;
     }
@@ -72,6 +80,7 @@ final class Copier {
         try {
             return copy(value, 0);
         } catch (Impossible e) {
+            onShared.accept(value);
             return null;
         }
     }
@@ -140,10 +149,14 @@ final class Copier {
             return record(form.get(), value, depth);
         }
         var clone = cloneOf(value);
-        if (clone == null && unknown == Unknown.COPY_OR_FAIL) {
+        if (clone != null) {
+            return clone;
+        }
+        if (unknown == Unknown.COPY_OR_FAIL) {
             throw new Impossible();
         }
-        return clone == null ? value : clone;
+        onShared.accept(value);
+        return value;
     }
 
     private static @Nullable Object cloneOf(Object value) {

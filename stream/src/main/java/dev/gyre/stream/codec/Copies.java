@@ -2,6 +2,8 @@ package dev.gyre.stream.codec;
 
 import dev.gyre.core.Internal;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Internal. Makes deep copies of values that must not be shared, such as the initial value of a fold, which every key
@@ -47,6 +49,18 @@ public final class Copies {
      */
     public static Object ofRecord(Object value, Types types) {
         return orSame(value, types, Copier.Unknown.SHARE);
+    }
+
+    /**
+     * Returns a function that copies as {@link #orSame(Object, Types)} does, and passes to {@code onShared} each mutable
+     * object that it cannot copy.
+     */
+    public static UnaryOperator<Object> reporting(Types types, Consumer<Object> onShared) {
+        var copier = new Copier(types, Copier.Unknown.COPY_OR_SHARE, onShared);
+        return value -> {
+            var copy = value == null || value instanceof Long ? null : copier.tryCopy(value);
+            return copy == null ? value : copy;
+        };
     }
 
     /** Returns whether {@link #ofRecord} returns every instance of exactly this class as it is. */

@@ -35,6 +35,12 @@ public enum JobProblem implements ProblemCode {
     /** A node has failed to read the last snapshot. */
     SNAPSHOT_UNREADABLE,
 
+    /** A file of the last snapshot has disappeared from the snapshot folder. */
+    SNAPSHOT_FILE_MISSING,
+
+    /** A local job has completed an interrupted run, which may not cover the input that was added meanwhile. */
+    INTERRUPTED_RUN_COMPLETED,
+
     /** The bucket of the snapshots answers no requests. */
     SNAPSHOT_BUCKET_SILENT,
 

@@ -181,6 +181,11 @@ public final class Intake {
         return hasEmittedIdle;
     }
 
+    /** Returns whether the watermark waits for some input. {@link Item.Idle} is emitted if all then become idle. */
+    public boolean isActive() {
+        return !hasEmittedIdle && watermarks.isAnyAwaited();
+    }
+
     /** Returns whether all senders have left the job. */
     public boolean isDeserted() {
         return inputs.isEmpty();

@@ -23,12 +23,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The progress of a job in this process. The nodes update it through their {@linkplain #watcher watchers}, and the
  * application's threads wait for it. Thread-safe.
  */
 public final class JobLifecycle {
+    private static final Logger log = LoggerFactory.getLogger(JobLifecycle.class);
+
     private final Milestone stopped = new Milestone();
     private final Milestone completed = new Milestone();
     private final CountDownLatch registered;
@@ -239,6 +243,16 @@ public final class JobLifecycle {
 
         private long failuresBeforeSnapshot;
 
+        /** Whether the current run was begun by an earlier start. Its sources stay ended where they had ended. */
+        private boolean wasInterrupted;
+
+        private Optional<Problem> completionNotice = Optional.empty();
+
+        @Override
+        public Optional<Problem> completionNotice() {
+            return completionNotice;
+        }
+
         @Override
         public Optional<Problem> recentFailure() {
             return Optional.ofNullable(workerFailure)
@@ -260,6 +274,7 @@ public final class JobLifecycle {
         @Override
         public void began(JobPhase phase) {
             wasComplete = phase == JobPhase.COMPLETE;
+            wasInterrupted = phase == JobPhase.RUNNING;
             if (phase == JobPhase.SUSPENDED) {
                 restoreCheck.end();
                 stopped.reach();
@@ -275,6 +290,14 @@ public final class JobLifecycle {
 
         @Override
         public void stopped(boolean isComplete) {
+            if (isComplete && wasInterrupted) {
+                wasInterrupted = false;
+                var problem = JobProblem.INTERRUPTED_RUN_COMPLETED.problem("the job has completed a run that was"
+                        + " interrupted, and may not have read input that was added since that run began: resume it or"
+                        + " start it again to read the rest");
+                completionNotice = Optional.of(problem);
+                log.warn("{}", problem);
+            }
             if (isComplete) {
                 completed.reach();
             }
@@ -283,6 +306,7 @@ public final class JobLifecycle {
 
         @Override
         public void resumed() {
+            completionNotice = Optional.empty();
             stopped.reset();
             completed.reset();
         }

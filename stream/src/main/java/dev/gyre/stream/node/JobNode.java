@@ -299,6 +299,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 savepoints.renewLease();
                 if (supervisor.hasBegun()) {
                     parts.tick(state, node.nowNanos());
+                    stores.watchFolder(isLeader());
                 }
                 stopWaiters.update(node.nowNanos());
                 drains.repeat(deployment.hearsLeader());
@@ -506,11 +507,13 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         health.shortage().ifPresent(notices::add);
         initialSavepoint.notice().ifPresent(notices::add);
         stores.notice().ifPresent(notices::add);
+        stores.folderNotice().ifPresent(notices::add);
         // A host that keeps no health does not have it among its problems.
         snapshotWatch.notice().filter(overdue -> !notices.contains(overdue)).ifPresent(notices::add);
         notices.addAll(supervisor.notices());
         notices.addAll(monitor.notices());
         settings.watcher().recentFailure().ifPresent(notices::add);
+        settings.watcher().completionNotice().ifPresent(notices::add);
         return List.copyOf(notices);
     }
 

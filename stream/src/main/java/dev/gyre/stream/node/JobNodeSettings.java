@@ -133,6 +133,11 @@ public record JobNodeSettings(
         /** Called when the job has completed or has been suspended. */
         default void stopped(boolean isComplete) {}
 
+        /** Returns a notice for the status if the job is complete, but may have left input unread. */
+        default Optional<Problem> completionNotice() {
+            return Optional.empty();
+        }
+
         /** Called when a completed or suspended job has been resumed. */
         default void resumed() {}
 

@@ -72,6 +72,10 @@ public final class AsyncLookup extends KeyedStateOperator<WaitingInputs> {
         var input = new Input(key, hash, Objects.requireNonNull(value, "a record must not be null"), time);
         writableState(key, hash).inputs.add(input);
         enqueue(new Call(input, inputWatermark));
+        endIdleness();
+    }
+
+    private void endIdleness() {
         isInputIdle = false;
         if (isIdleSent) {
             isIdleSent = false;
@@ -182,6 +186,8 @@ public final class AsyncLookup extends KeyedStateOperator<WaitingInputs> {
             forwarded = NO_TIME;
             isIdleSent = false;
             next.partitionEvent(event);
+        } else if (event instanceof PartitionEvent.Active) {
+            endIdleness();
         }
     }
 

@@ -6,7 +6,6 @@ import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.api.TimedState;
-import dev.gyre.stream.codec.Copies;
 import dev.gyre.stream.codec.Types;
 import java.util.Map;
 import java.util.Objects;
@@ -25,17 +24,17 @@ public final class GuardedFunctions {
 
     /** Wraps the function of a fold. */
     public static BiFunction<?, ?, ?> fold(BiFunction<?, ?, ?> function) {
-        return new GuardedFold((BiFunction<Object, Object, Object>) function, Types.builtIn());
+        return new GuardedFold((BiFunction<Object, Object, Object>) function, new StateCopier(Types.builtIn()));
     }
 
     /** Wraps a keyed function, whose state changes and output take effect only if it returns normally. */
     public static KeyedFunction<?, ?, ?, ?> keyed(KeyedFunction<?, ?, ?, ?> function) {
-        return new GuardedKeyed((KeyedFunction<Object, Object, Object, Object>) function, Types.builtIn());
+        return new GuardedKeyed((KeyedFunction<Object, Object, Object, Object>) function, new StateCopier(Types.builtIn()));
     }
 
     /** Wraps a function with a timer. A firing timer has no record to skip, so its exceptions still restart the job. */
     public static TimedFunction<?, ?, ?, ?> timed(TimedFunction<?, ?, ?, ?> function) {
-        return new GuardedTimed((TimedFunction<Object, Object, Object, Object>) function, Types.builtIn());
+        return new GuardedTimed((TimedFunction<Object, Object, Object, Object>) function, new StateCopier(Types.builtIn()));
     }
 
     /**
@@ -46,57 +45,57 @@ public final class GuardedFunctions {
         return new GuardedJoin((BiFunction<Object, Object, Object>) function);
     }
 
-    private record GuardedFold(BiFunction<Object, Object, Object> function, Types types)
+    private record GuardedFold(BiFunction<Object, Object, Object> function, StateCopier copier)
             implements BiFunction<Object, Object, Object>, Copying {
         @Override
         public Object withTypes(Types jobTypes) {
-            return new GuardedFold(function, jobTypes);
+            return new GuardedFold(function, new StateCopier(jobTypes));
         }
 
         @Override
         public Object apply(Object state, Object value) {
             try {
                 return Objects.requireNonNull(
-                        function.apply(Copies.orSame(state, types), value), "the state must not be null");
+                        function.apply(copier.copyState(state), value), "the state must not be null");
             } catch (Exception | Error e) {
-                throw RecordFailure.ofGuardedFunction(value, e);
+                throw RecordFailure.ofGuardedFunction(value, e, copier);
             }
         }
     }
 
-    private record GuardedKeyed(KeyedFunction<Object, Object, Object, Object> function, Types types)
+    private record GuardedKeyed(KeyedFunction<Object, Object, Object, Object> function, StateCopier copier)
             implements KeyedFunction<Object, Object, Object, Object>, Copying {
         @Override
         public Object withTypes(Types jobTypes) {
-            return new GuardedKeyed(function, jobTypes);
+            return new GuardedKeyed(function, new StateCopier(jobTypes));
         }
 
         @Override
         public void apply(Object key, Object value, State<Object> state, Output<Object> out) {
-            var pending = new PendingEffects(state, types);
+            var pending = new PendingEffects(state, copier);
             try {
                 function.apply(key, value, pending, pending);
             } catch (Exception | Error e) {
-                throw RecordFailure.ofGuardedFunction(value, e);
+                throw RecordFailure.ofGuardedFunction(value, e, copier);
             }
             pending.commit(out);
         }
     }
 
-    private record GuardedTimed(TimedFunction<Object, Object, Object, Object> function, Types types)
+    private record GuardedTimed(TimedFunction<Object, Object, Object, Object> function, StateCopier copier)
             implements TimedFunction<Object, Object, Object, Object>, Copying {
         @Override
         public Object withTypes(Types jobTypes) {
-            return new GuardedTimed(function, jobTypes);
+            return new GuardedTimed(function, new StateCopier(jobTypes));
         }
 
         @Override
         public void apply(Object key, Object value, TimedState<Object> state, Output<Object> out) {
-            var pending = new PendingEffects.Timed(state, types);
+            var pending = new PendingEffects.Timed(state, copier);
             try {
                 function.apply(key, value, pending, pending);
             } catch (Exception | Error e) {
-                throw RecordFailure.ofGuardedFunction(value, e);
+                throw RecordFailure.ofGuardedFunction(value, e, copier);
             }
             pending.commit(out);
         }

@@ -472,6 +472,11 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         forEachOwned(0, groups.length, action);
     }
 
+    /** Returns whether the end of the input fires and discards windows that further records could belong to. */
+    public boolean discardsWindowsAtEnd() {
+        return false;
+    }
+
     /** Returns the job's number of key groups. */
     protected final int groupCount() {
         return groups.length;

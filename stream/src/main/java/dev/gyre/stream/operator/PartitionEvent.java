@@ -44,7 +44,7 @@ public sealed interface PartitionEvent {
 
     /**
      * The watermark must wait for a partition again, although it has emitted no record. A watermark generator sends this
-     * to revoke an earlier {@link Operator#idle}.
+     * to revoke an earlier {@link Operator#idle}, and each later stage repeats it.
      */
     record Active() implements PartitionEvent {}
 

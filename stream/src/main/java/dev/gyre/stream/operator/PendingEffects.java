@@ -3,8 +3,6 @@ package dev.gyre.stream.operator;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.TimedState;
-import dev.gyre.stream.codec.Copies;
-import dev.gyre.stream.codec.Types;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -18,16 +16,16 @@ import org.jspecify.annotations.Nullable;
  */
 class PendingEffects implements State<Object>, Output<Object> {
     private final State<Object> state;
-    private final Types types;
+    private final StateCopier copier;
     private final @Nullable Object original;
     private final List<Consumer<Output<Object>>> emitted = new ArrayList<>();
     private @Nullable Object current;
 
-    PendingEffects(State<Object> state, Types types) {
-        this.types = types;
+    PendingEffects(State<Object> state, StateCopier copier) {
+        this.copier = copier;
         this.state = state;
         this.original = state.get().orElse(null);
-        this.current = original == null ? null : Copies.orSame(original, types);
+        this.current = original == null ? null : copier.copyState(original);
     }
 
     /** Applies the state changes and emits the output. */
@@ -52,7 +50,10 @@ class PendingEffects implements State<Object>, Output<Object> {
 
     @Override
     public Object orElse(Object other) {
-        return current == null ? Copies.orSame(other, types) : current;
+        if (current != null) {
+            return current;
+        }
+        return original == null ? state.orElse(other) : copier.copyDefault(other); // the operator reports a shared one
     }
 
     @Override
@@ -80,8 +81,8 @@ class PendingEffects implements State<Object>, Output<Object> {
         private final TimedState<Object> state;
         private OptionalLong timer;
 
-        Timed(TimedState<Object> state, Types types) {
-            super(state, types);
+        Timed(TimedState<Object> state, StateCopier copier) {
+            super(state, copier);
             this.state = state;
             this.timer = state.timer();
         }

@@ -3,7 +3,6 @@ package dev.gyre.stream.operator;
 import dev.gyre.stream.api.KeyedFunction;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.State;
-import dev.gyre.stream.codec.Copies;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.state.HeapBackend;
@@ -15,11 +14,11 @@ import java.util.Optional;
  * The operator for {@code KeyedStream.stateful} without timers. It serves as the function's {@link State} and
  * {@link Output} itself, so that nothing is allocated per record.
  */
-public final class Stateful extends KeyedStateOperator<SlotTable> implements State<Object>, Output<Object> {
+public final class Stateful extends KeyedStateOperator<SlotTable> implements State<Object>, Output<Object>, NoticeSource {
     private static final SlotTable NONE = HeapBackend.INSTANCE.newTable();
 
     private final StateBackend backend;
-    private final Types types;
+    private final StateCopier copier;
     private final KeyedFunction<Object, Object, Object, Object> function;
     private SlotTable table = NONE;
     private int slot;
@@ -37,7 +36,7 @@ public final class Stateful extends KeyedStateOperator<SlotTable> implements Sta
             Operator next) {
         super(name, groups, next);
         this.backend = backend;
-        this.types = types;
+        this.copier = new StateCopier(types);
         this.function = function;
     }
 
@@ -58,7 +57,7 @@ public final class Stateful extends KeyedStateOperator<SlotTable> implements Sta
 
     @Override
     public Object orElse(Object other) {
-        return slot < 0 ? Copies.orSame(other, types) : table.value(slot);
+        return slot < 0 ? copier.copyDefault(other) : table.value(slot);
     }
 
     @Override
@@ -108,5 +107,10 @@ public final class Stateful extends KeyedStateOperator<SlotTable> implements Sta
     @Override
     public long recordsOut(long recordsIn) {
         return emitted;
+    }
+
+    @Override
+    public Optional<Notice> notice() {
+        return copier.defaultNotice();
     }
 }

@@ -2,13 +2,14 @@ package dev.gyre.stream.process;
 
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.operator.StateCopier;
 import dev.gyre.stream.state.OrderedStore;
 import dev.gyre.stream.state.StoreUpdates;
 import org.jspecify.annotations.Nullable;
 
 /** The key and the time for which an operator's function is being called. The operator moves it, and the views follow. */
 final class Cursor {
-    final Types types;
+    final StateCopier copier;
     private Place place;
 
     /** The log through which the function's changes go while its call may be undone, and otherwise null. */
@@ -35,7 +36,7 @@ final class Cursor {
 
     /** Creates a cursor that points to no key of {@code group}. */
     Cursor(ProcessGroup group, Types types) {
-        this.types = types;
+        this.copier = new StateCopier(types);
         this.place = new Place(group, Operator.NO_KEY);
     }
 

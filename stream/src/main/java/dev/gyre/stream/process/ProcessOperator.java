@@ -67,6 +67,9 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     private final Set<Class<?>> inputClasses = new LinkedHashSet<>();
     private Class<?> lastInputClass = Void.class;
 
+    /** The notice that a failed call may have left a change in the state. */
+    Optional<Notice> rollbackNotice = Optional.empty();
+
     private final StateBackend backend;
     private final StoreLayout layout;
     final Cursor cursor;
@@ -702,10 +705,13 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
 
     @Override
     public final List<Notice> notices() {
-        return irregularities.entrySet().stream()
+        var all = new ArrayList<>(irregularities.entrySet().stream()
                 .filter(kind -> kind.getValue().count() > 0)
                 .map(kind -> kind.getKey().notice(kind.getValue()))
-                .toList();
+                .toList());
+        cursor.copier.defaultNotice().ifPresent(all::add);
+        rollbackNotice.ifPresent(all::add);
+        return all;
     }
 
     @Override

@@ -2,7 +2,6 @@ package dev.gyre.stream.process;
 
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.StateSpec;
-import dev.gyre.stream.codec.Copies;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -130,7 +129,7 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
     /** Like {@link #fromStored}, but copies a mutable value if a change that is made in place might have to be undone. */
     final @Nullable Object read(@Nullable Object stored) {
         var value = fromStored(stored);
-        return value != null && cursor.isGuarded() ? Copies.orSame(value, cursor.types) : value;
+        return value != null && cursor.isGuarded() ? cursor.copier.copyState(value) : value;
     }
 
     /** Finds the nearest entry that has not expired, and removes those on the way that the watermark has reached. */

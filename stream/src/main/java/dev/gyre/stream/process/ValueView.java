@@ -1,7 +1,6 @@
 package dev.gyre.stream.process;
 
 import dev.gyre.stream.api.State;
-import dev.gyre.stream.codec.Copies;
 import java.util.Optional;
 
 /** The view of a value state. */
@@ -18,7 +17,7 @@ final class ValueView extends StateView implements State<Object> {
     @Override
     public Object orElse(Object other) {
         var value = read(cursor.store().get(column));
-        return value == null ? Copies.orSame(other, cursor.types) : value;
+        return value == null ? cursor.copier.copyDefault(other) : value;
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.gyre.stream.stage;
 
 import dev.gyre.core.InvariantViolation;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.exchange.Batch;
 import dev.gyre.stream.exchange.Intake;
 import dev.gyre.stream.exchange.IntakeKind;
@@ -13,6 +14,7 @@ import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.operator.BatchLoop;
 import dev.gyre.stream.operator.BroadcastMode;
 import dev.gyre.stream.operator.KeyedStateOperator;
+import dev.gyre.stream.operator.NoticeSource;
 import dev.gyre.stream.operator.PartitionEvent;
 import dev.gyre.stream.operator.SpecialisedClass;
 import dev.gyre.stream.state.CollisionWarning;
@@ -60,6 +62,12 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
 
     /** A partly processed watermark, which is finished before any other item is taken. */
     private Item.@Nullable Epoch currentWatermark;
+
+    /** Whether the chain has been told that the input is idle, and not yet that it is active again. */
+    private boolean isIdle;
+
+    /** Whether the stage was restored from a snapshot at the end of its input, and may now get more. */
+    private boolean isReopened;
 
     private boolean isLeaving;
     private long handOverNanos;
@@ -131,6 +139,24 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
         return lastBarrier < snapshot ? recordsIn : 0;
     }
 
+    /** Notes that the end of the input has fired the stage's windows in an earlier run. */
+    public void markReopened() {
+        isReopened = true;
+    }
+
+    /** Adds a notice for each window operator, if records have followed the end of the input. */
+    void reopenedWindows(List<OperatorNotice> notices) {
+        if (isReopened && recordsIn > 0) {
+            var notice = new NoticeSource.Notice(0, OperatorProblem.WINDOWS_REOPENED.problem(
+                    "fired its open windows when the input ended, and the job has read more since: a window with both"
+                            + " old and new records has a second result, which covers only the new ones. Combine the"
+                            + " results, use a trigger, or let the source follow its input"));
+            chain.keyedOperators().stream()
+                    .filter(KeyedStateOperator::discardsWindowsAtEnd)
+                    .forEach(windows -> notices.add(new OperatorNotice(windows.name(), notice)));
+        }
+    }
+
     /** Prepares the stage of a joining worker. The worker sends the marker itself, before any other item. */
     public void join(Rescale rescale) {
         version = rescale.version();
@@ -158,17 +184,23 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     /** Processes one item or a part of one, whether or not the chain has room. Returns false if there is none. */
     public boolean processNext(LongSupplier clock) {
         var item = currentBatch != null ? currentBatch : currentWatermark != null ? currentWatermark : intake.poll();
-        if (item == null && !areTimersDue(clock)) {
+        // An outage ends idleness without a record or a higher watermark, and later stages have to wait as well.
+        boolean wakes = isIdle && intake.isActive();
+        if (item == null && !wakes && !areTimersDue(clock)) {
             debloater.idle();
             return false;
         }
         long before = clock.getAsLong();
         try {
-            if (item == null) {
+            if (wakes) {
+                isIdle = false;
+                NonInlinedCall.run(() -> head.partitionEvent(new PartitionEvent.Active()));
+            } else if (item == null) {
                 NonInlinedCall.run(() -> fireTimers(before));
-            } else if (item instanceof Records records) {
+            }
+            if (item instanceof Records records) {
                 process(records, before, clock);
-            } else {
+            } else if (item != null) {
                 NonInlinedCall.run(() -> process(item, clock));
             }
         } catch (InvariantViolation e) {
@@ -245,6 +277,7 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
             case Records records -> throw new IllegalStateException("a batch of records was handled as a control item");
             case Item.Epoch watermark -> processWatermark(watermark, clock);
             case Item.Idle() -> {
+                isIdle = true;
                 silence.start(clock.getAsLong());
                 head.idle();
             }

@@ -196,6 +196,7 @@ public final class Stages {
     public List<OperatorNotice> notices() {
         var notices = new ArrayList<OperatorNotice>();
         all.forEach(stage -> stage.chain.notices(stage.name(), notices));
+        exchanges.forEach(stage -> stage.reopenedWindows(notices));
         return notices;
     }
 

@@ -5,6 +5,7 @@ import dev.gyre.stream.codec.Copies;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.operator.Copying;
 import dev.gyre.stream.operator.RecordFailure;
+import dev.gyre.stream.operator.StateCopier;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,16 +23,16 @@ public final class Aggregates {
     public static Aggregate<?, ?, ?> guarded(Aggregate<?, ?, ?> aggregate) {
         return aggregate instanceof Count<?> || aggregate instanceof Collect<?>
                 ? aggregate
-                : new Guarded((Aggregate<Object, Object, Object>) aggregate, Types.builtIn());
+                : new Guarded((Aggregate<Object, Object, Object>) aggregate, new StateCopier(Types.builtIn()));
     }
 
     /** An aggregate that adds each record to a copy of the accumulator. */
-    record Guarded(Aggregate<Object, Object, Object> aggregate, Types types)
+    record Guarded(Aggregate<Object, Object, Object> aggregate, StateCopier copier)
             implements Aggregate<Object, Object, Object>, Copying {
         @Override
         @SuppressWarnings("unchecked") // binding keeps the class
         public Object withTypes(Types jobTypes) {
-            return new Guarded((Aggregate<Object, Object, Object>) Copying.bind(aggregate, jobTypes), jobTypes);
+            return new Guarded((Aggregate<Object, Object, Object>) Copying.bind(aggregate, jobTypes), new StateCopier(jobTypes));
         }
 
         @Override
@@ -43,9 +44,21 @@ public final class Aggregates {
         public Object add(Object accumulator, Object value) {
             try {
                 return Objects.requireNonNull(
-                        aggregate.add(Copies.orSame(accumulator, types), value), "the accumulator must not be null");
+                        aggregate.add(copier.copyState(accumulator), value), "the accumulator must not be null");
             } catch (Exception | Error e) {
-                throw RecordFailure.ofGuardedFunction(value, e);
+                throw RecordFailure.ofGuardedFunction(value, e, copier);
+            }
+        }
+
+        /** Throws if {@link #add} would. An accumulator that cannot be copied is not tried, as it would keep the record. */
+        void tryAdd(Object accumulator, Object value) {
+            try {
+                var copy = copier.copyState(accumulator);
+                if (copier.hasCopiedAllState()) {
+                    Objects.requireNonNull(aggregate.add(copy, value), "the accumulator must not be null");
+                }
+            } catch (Exception | Error e) {
+                throw RecordFailure.ofGuardedFunction(value, e, copier);
             }
         }
 

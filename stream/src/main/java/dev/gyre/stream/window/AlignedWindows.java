@@ -101,6 +101,11 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
     }
 
     @Override
+    public boolean discardsWindowsAtEnd() {
+        return true;
+    }
+
+    @Override
     void advance(AlignedWindowState group, long time) {
         group.advance(time, this);
     }

@@ -71,6 +71,11 @@ public final class SessionWindows extends EventTimeOperator<SessionWindowState> 
     }
 
     @Override
+    public boolean discardsWindowsAtEnd() {
+        return true;
+    }
+
+    @Override
     void advance(SessionWindowState group, long time) {
         group.advance(time, this);
     }

@@ -187,7 +187,7 @@ public final class SlidingWindows extends EventTimeOperator<SlidingWindowState> 
      * aggregate works on a copy.
      */
     private void tryAdd(@Nullable Object accumulator, Object value) {
-        add(accumulator == null ? aggregate.create() : accumulator, value);
+        ((Aggregates.Guarded) aggregate).tryAdd(accumulator == null ? aggregate.create() : accumulator, value);
     }
 
     @SuppressWarnings("ReferenceEquality") // detects an accumulator that was updated in place
@@ -248,6 +248,11 @@ public final class SlidingWindows extends EventTimeOperator<SlidingWindowState> 
         } else {
             table.set(slot, merge(table.value(slot), accumulator));
         }
+    }
+
+    @Override
+    public boolean discardsWindowsAtEnd() {
+        return true;
     }
 
     @Override

@@ -5,16 +5,18 @@ import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.TimedFunction;
 import dev.gyre.stream.api.TimedState;
-import dev.gyre.stream.codec.Copies;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.operator.IdleTimers;
 import dev.gyre.stream.operator.Operator;
+import dev.gyre.stream.operator.StateCopier;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.state.StoreLayout;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /**
  * The operator for {@code KeyedStream.stateful} with timers. It serves as the function's {@link TimedState} and
@@ -23,7 +25,7 @@ import java.util.OptionalLong;
 public final class TimedStateOperator extends EventTimeOperator<TimerState>
         implements TimedState<Object>, TimerState.Listener, TimerDrain.Caller, IdleTimers {
     private final TimedFunction<Object, Object, Object, Object> function;
-    private final Types types;
+    private final StateCopier copier;
     private final TimerDrain drain;
     private final StoreLayout layout;
     private TimerState group;
@@ -48,7 +50,7 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
             Operator next) {
         super(new Settings(name, 0, false), groups, backend, next);
         this.function = function;
-        this.types = types;
+        this.copier = new StateCopier(types);
         this.drain = new TimerDrain(name, types);
         this.layout = TimerState.layout(name, types);
         this.group = new TimerState(HeapBackend.INSTANCE, layout, NO_TIME);
@@ -126,6 +128,11 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
     }
 
     @Override
+    public List<Notice> notices() {
+        return Stream.concat(super.notices().stream(), copier.defaultNotice().stream()).toList();
+    }
+
+    @Override
     void advance(TimerState timerState, long watermark) {
         isAtEnd = watermark == Long.MAX_VALUE;
         if (!isAtEnd || function.ringsAtEnd()) {
@@ -141,7 +148,7 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
 
     @Override
     public Object orElse(Object other) {
-        return entry.state == null ? Copies.orSame(other, types) : entry.state;
+        return entry.state == null ? copier.copyDefault(other) : entry.state;
     }
 
     @Override

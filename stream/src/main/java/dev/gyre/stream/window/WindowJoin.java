@@ -59,6 +59,11 @@ public final class WindowJoin extends JoinOperator<AlignedWindowState> implement
     }
 
     @Override
+    public boolean discardsWindowsAtEnd() {
+        return true;
+    }
+
+    @Override
     void advance(AlignedWindowState group, long time) {
         group.advance(time, this);
     }

@@ -15,7 +15,9 @@ import dev.gyre.stream.stage.SourceStage;
 import dev.gyre.stream.stage.StageListener;
 import dev.gyre.stream.stage.Stages;
 import dev.gyre.stream.transport.ExchangeChannels;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -57,6 +59,9 @@ record StageBuilder(
             setup.restored().openLater(chain.keyedOperators(), setup.assignment(), setup.id());
         }
         watermark.ifPresent(stage.intake()::restore);
+        if (watermark.isPresent() && setup.restored().isReopened(sourcesBefore(plan.root()))) {
+            stage.markReopened();
+        }
         for (int i = 0; i < plan.root().inputs().size(); i++) {
             channels.add(plan.firstEdge() + i, stage);
         }
@@ -78,6 +83,23 @@ record StageBuilder(
                 .filter(other -> other.root().name().equals(stage.root().name()))
                 .count();
         return byName.isEmpty() && namesakes == 1 ? setup.restored().watermark(stage) : byName;
+    }
+
+    private static List<String> sourcesBefore(Vertex root) {
+        var sources = new ArrayList<String>();
+        var seen = new BitSet();
+        var pending = new ArrayDeque<>(root.inputs());
+        while (!pending.isEmpty()) {
+            var vertex = pending.remove();
+            if (!seen.get(vertex.id())) {
+                seen.set(vertex.id());
+                pending.addAll(vertex.inputs());
+                if (vertex.part() instanceof Vertex.Part.Reads) {
+                    sources.add(vertex.name());
+                }
+            }
+        }
+        return sources;
     }
 
     private Sink.Writer<Object> openSink(String name, Sink<?> sink, OnError onError) {
