@@ -35,6 +35,7 @@ class MessageTextTest {
             "SnapshotFailureReporter", // does not log a reason again if only its numbers differ
             // Parts of a text that the API defines.
             "LeaderHint", // the name of the leader in a refusal
+            "ProblemTag", // the code in the refusal of a replica's command
             "CompatibilityReport", // the code in brackets
             "OperatorNotice"); // the kind of a SinkNotice, which has no code
 

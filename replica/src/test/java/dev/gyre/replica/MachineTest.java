@@ -73,7 +73,7 @@ class MachineTest {
             var large = "x".repeat(20_000);
             script.expect(() -> client.submit(new Registry.Put("a", large)), Optional.empty());
             script.call(() -> client.submit(new Registry.Put("b", large)), trial -> {});
-            script.expectError(() -> client.submit(new Registry.Put("c", large)), "quota");
+            script.expectError(() -> client.submit(new Registry.Put("c", large)), "[state-quota-exceeded]");
             script.expect(() -> client.submit(new Registry.Remove("a")), Optional.of(large));
             script.get(() -> client.submit(new Registry.Remove("b")), previous -> {});
             script.pause(Duration.ofSeconds(3));

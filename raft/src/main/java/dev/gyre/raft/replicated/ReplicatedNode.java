@@ -255,15 +255,21 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
             });
             admin.node()
                     .guarded(admitted)
-                    .whenDone(command -> raft.propose(command.orThrow().get()));
+                    .whenDone(command -> submit(command.orThrow().get()));
         } else {
-            raft.propose(new Command<>(message.request(), request));
+            submit(new Command<>(message.request(), request));
         }
+    }
+
+    /** Proposes a write. Its failure answers the current request, with the problem code that an event would lack. */
+    private void submit(Command<M> command) {
+        raft.submit(command).whenDone(Outcome::orThrow);
     }
 
     private void follow(RaftEvent<Command<M>> event, Network<M> network) {
         switch (event) {
             case Committed(var index, var term, var command, var here) -> apply(index, command, here, network);
+            // These two report the proposals of a subclass.
             case ProposalFailed<Command<M>> failed ->
                 network.reply(failed.entry().client(), raft.code(failed), failed.reason());
             case ProposalUnknown(var command, var why) -> network.reply(command.client(), ErrorCode.TIMEOUT, why);

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultKind;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
@@ -17,6 +20,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -52,6 +56,27 @@ class ReplicatedStateTest {
 
     private static ReplicatedNode<Msg, State> replica(NodeContext<Msg, RaftEvent<Command<Msg>>> node) {
         return new ReplicatedNode<>(node, Msg.class, State.class, new State(new TreeMap<>()));
+    }
+
+    @Test
+    void failedWriteNamesItsProblem() {
+        var outcomes = new ArrayList<Outcome<Msg>>();
+        Simulation.of(Msg.class, ReplicatedStateTest::replica)
+                .nodes(2)
+                .faults(FaultPlan.NONE)
+                .run(1, run -> {
+                    var client = run.client();
+                    run.after(Duration.ofSeconds(3), () -> run.inject(new Fault.Crash("n1")));
+                    run.after(
+                            Duration.ofSeconds(7),
+                            () -> client.call("n0", new Msg.Add(1, true), PATIENCE.multipliedBy(2))
+                                    .whenDone(outcomes::add));
+                });
+        assertThat(outcomes)
+                .singleElement()
+                .isInstanceOfSatisfying(
+                        Outcome.Failed.class,
+                        failed -> assertThat(failed.error().problem().code()).isEqualTo(RaftProblem.NO_LEADER.id()));
     }
 
     /** A snapshot restores a named comparator. With any other, the node has to keep its log instead. */

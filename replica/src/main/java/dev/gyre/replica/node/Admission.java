@@ -6,6 +6,7 @@ import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.loop.Gate;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.engine.Engine;
 import dev.gyre.raft.engine.StateQuota;
@@ -126,9 +127,9 @@ final class Admission<C> {
             if (sent.bytes().length > maxBytes) {
                 throw new RpcError(
                         ErrorCode.MALFORMED_REQUEST,
-                        "the command is too large: it has " + sent.bytes().length + " bytes, but the limit is "
-                                + maxBytes
-                                + ". Split it, or raise both Limits.maxEntryBytes and the maxBytes of the codec");
+                        RaftProblem.ENTRY_TOO_LARGE.problem("the command is too large: it has " + sent.bytes().length
+                                + " bytes, but the limit is " + maxBytes
+                                + ". Split it, or raise both Limits.maxEntryBytes and the maxBytes of the codec"));
             }
         });
         if (batch.version(0, batch.size()) <= applier.summary().version()) {

@@ -21,6 +21,9 @@ public sealed interface Answer {
         /** Returns the error for the application, which is definite unless the command was applied. */
         public RpcError toError() {
             var error = new ErrorCode(code);
+            if (error.definite()) {
+                return new RpcError(error, ProblemTag.read(text));
+            }
             boolean isInDoubt = error.equals(ErrorCode.TIMEOUT) || error.equals(ErrorCode.CRASH);
             return isInDoubt ? new RpcError(error, text) : RpcError.definite(error, text);
         }

@@ -26,7 +26,7 @@ public sealed interface Command {
         }
 
         public static Withheld by(RpcError error) {
-            return new Withheld(error.code().value(), error.text());
+            return new Withheld(error.code().value(), ProblemTag.write(error, MAX_TEXT_CHARS));
         }
     }
 
