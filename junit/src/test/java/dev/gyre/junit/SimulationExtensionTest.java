@@ -165,7 +165,7 @@ class SimulationExtensionTest {
 
     @Test
     void sometimesAssertionIsEnforcedUnlessASeedIsReplayed() {
-        assertThat(run(Unlucky.class).orElseThrow()).hasMessageContaining("\"luck\") held in none of the 3 seeds");
+        assertThat(run(Unlucky.class).orElseThrow()).hasMessageContainingAll("sometimes(\"luck\")", " 3 ");
         assertThat(run(Unlucky.class, Map.of("gyre.seed", "2"))).isEmpty();
     }
 

@@ -216,9 +216,10 @@ class GroupLifecycleTest {
         assertThat(outcomes)
                 .hasSize(4)
                 .allSatisfy(outcome -> assertThat(outcome)
-                        .isInstanceOf(Outcome.Failed.class)
-                        .asString()
-                        .contains("has been stopped"));
+                        .isInstanceOfSatisfying(
+                                Outcome.Failed.class,
+                                failed -> assertThat(failed.error().problem().code())
+                                        .isEqualTo(RaftProblem.GROUP_STOPPED.id())));
         assertThat(leader().committed()).containsExactly(1L);
     }
 

@@ -106,7 +106,7 @@ class LargeEntriesTest {
                 assertThat(fill(cluster, node, 900, 10_000)).as(node).isEqualTo("{committed=900}");
                 assertThat(fill(cluster, node, 1, 7_000_000))
                         .startsWith("{12 malformed-request: ")
-                        .contains("it has 7000000 bytes, but the limit is 6288384");
+                        .contains("7000000", "6288384");
             }
             assertThat(fill(cluster, "n0", 1, 10)).isEqualTo("{committed=1}");
         }

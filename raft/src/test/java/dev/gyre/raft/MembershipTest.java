@@ -22,10 +22,10 @@ import org.junit.jupiter.api.Test;
 class MembershipTest {
     private final StagedGroup group = new StagedGroup();
 
-    private static void assertFailed(Promise<?> promise, ErrorCode code, String text) {
+    private static void assertFailed(Promise<?> promise, ErrorCode code, String... parts) {
         assertThat(promise.outcome()).isInstanceOfSatisfying(Outcome.Failed.class, failed -> {
             assertThat(failed.error().code()).isEqualTo(code);
-            assertThat(failed.error().text()).contains(text);
+            assertThat(failed.error().problem()).asString().contains(parts);
         });
     }
 
@@ -220,7 +220,7 @@ class MembershipTest {
                 })
                 .then(() -> {
                     assertThat(group.applied("n2")).isEmpty();
-                    assertFailed(group.raft("n2").read(), ErrorCode.TEMPORARILY_UNAVAILABLE, "is not a member");
+                    assertFailed(group.raft("n2").read(), ErrorCode.TEMPORARILY_UNAVAILABLE, "[not-a-member]");
                     assertThat(group.monitoring("n2").obstacles.values()).containsExactly("not-a-member");
                     group.stop("n2");
                     group.wipe("n2");
@@ -244,12 +244,12 @@ class MembershipTest {
                     removal.add(group.raft("n0").removeMember("n1"));
                 })
                 .then(() -> {
-                    assertFailed(removal.getFirst(), ErrorCode.ABORT, "[n2] did not answer");
-                    assertFailed(group.raft("n0").removeMember("n7"), ErrorCode.PRECONDITION_FAILED, "not a member");
+                    assertFailed(removal.getFirst(), ErrorCode.ABORT, "[group-change-aborted]", "[n2]");
+                    assertFailed(group.raft("n0").removeMember("n7"), ErrorCode.PRECONDITION_FAILED, "[not-a-member]");
                     assertFailed(
                             group.raft("n0").addMember("n1", Optional.empty()),
                             ErrorCode.PRECONDITION_FAILED,
-                            "already a member");
+                            "[already-a-member]");
                     group.write("n0");
                 })
                 .then(() -> assertAllHave(1, "n0", "n1"))

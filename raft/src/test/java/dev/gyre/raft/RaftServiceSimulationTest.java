@@ -2,6 +2,8 @@ package dev.gyre.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.raft.core.Reasons;
+import dev.gyre.raft.proposal.ProposalRouter;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
 import java.util.Map;
@@ -26,11 +28,11 @@ class RaftServiceSimulationTest {
             Map.entry("snapshots taken in last lives", 10.0),
             Map.entry("change Ok", 0.3),
             Map.entry("transfer Ok", 0.3),
-            Map.entry("failed: it was superseded by the log of a new leader", 0.5),
-            Map.entry("failed: no leader was found within # ms", 5.0),
-            Map.entry("failed: leadership is being handed over", 1.0),
-            Map.entry("unknown: not known to be committed within # ms", 10.0),
-            Map.entry("unknown: this node caught up from a snapshot, which may or may not include it", 0.1));
+            Map.entry("failed: " + ProposalRouter.SUPERSEDED, 0.5),
+            Map.entry("failed: " + ProposalRouter.NO_LEADER, 5.0),
+            Map.entry("failed: " + Reasons.HANDING_OVER, 1.0),
+            Map.entry("unknown: " + ProposalRouter.UNCONFIRMED, 10.0),
+            Map.entry("unknown: " + ProposalRouter.SKIPPED, 0.1));
 
     @Test
     @Sweep(weight = Sweep.DEEP)
@@ -38,8 +40,12 @@ class RaftServiceSimulationTest {
         TreeMap<String, Long> counts = new TreeMap<>();
         SEEDS.forEach(seed -> new ServiceRun(seed).runAndCount(counts));
         if (SEEDS.count() >= 100) {
-            EXPECTED.forEach((what, share) ->
-                    assertThat(counts.getOrDefault(what, 0L)).as(what).isGreaterThan((long) (share * SEEDS.count())));
+            EXPECTED.forEach((what, share) -> assertThat(counts.entrySet().stream()
+                            .filter(count -> count.getKey().startsWith(what))
+                            .mapToLong(Map.Entry::getValue)
+                            .sum())
+                    .as(what)
+                    .isGreaterThan((long) (share * SEEDS.count())));
         }
     }
 

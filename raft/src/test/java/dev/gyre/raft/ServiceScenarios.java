@@ -18,6 +18,7 @@ import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.core.SnapshotChunk;
+import dev.gyre.raft.proposal.ProposalRouter;
 import dev.gyre.raft.wire.Entries;
 import dev.gyre.raft.wire.Proposal;
 import dev.gyre.raft.wire.RaftWire;
@@ -102,7 +103,7 @@ final class ServiceScenarios {
         var handedOn = probes.at(cutOff.getLast());
         assertThat(handedOn.others.stream().filter(event -> event instanceof RaftEvent.ProposalFailed))
                 .hasSize(3)
-                .allMatch(event -> event.toString().contains("superseded by the log of a new leader"));
+                .allMatch(event -> event.toString().contains(ProposalRouter.SUPERSEDED));
     }
 
     /** A leader crashes for good before forwarded proposals reach it. The next leader's first entry fails them. */
@@ -121,7 +122,7 @@ final class ServiceScenarios {
         });
         assertThat(soon.stream().filter(event -> event instanceof RaftEvent.ProposalFailed))
                 .hasSize(3)
-                .allMatch(event -> event.toString().contains("superseded by the log of a new leader"));
+                .allMatch(event -> event.toString().contains(ProposalRouter.SUPERSEDED));
     }
 
     /**

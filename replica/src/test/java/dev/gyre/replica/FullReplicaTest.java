@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.admin.AdminClient;
 import dev.gyre.admin.Cluster;
+import dev.gyre.core.RpcError;
 import dev.gyre.net.NetSettings;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.testsupport.ChildProcess;
 import dev.gyre.testsupport.ReleaseCheck;
 import java.io.DataInputStream;
@@ -136,7 +138,9 @@ class FullReplicaTest {
                             replica.submit(add, TIMEOUT).join();
                         }
                     })
-                    .hasMessageContaining("exceeds the quota");
+                    .cause()
+                    .matches(cause -> cause instanceof RpcError error
+                            && error.problem().is(RaftProblem.STATE_QUOTA_EXCEEDED));
             size = replica.read(Texts::size).join();
             System.out.println("FILLED with " + size + " texts");
 

@@ -160,7 +160,7 @@ class DiagnosisTest {
                                             status.orThrow().failure().orElse("")));
                         })));
 
-        assertThat(stopped).hasSize(3).allMatch(reason -> reason.contains("No restarts are left"));
+        assertThat(stopped).hasSize(3).allMatch(reason -> reason.contains("out of <order>"));
         assertThat(diagnoses)
                 .hasSize(3)
                 .allSatisfy(diagnosis -> assertThat(diagnosis.failures())

@@ -65,8 +65,7 @@ class FailingClusterJobTest {
                     .asString()
                     .contains(
                             JobProblem.JOB_FAILED.id(),
-                            "\"map\" has failed 2 times",
-                            "at record \"three\"",
+                            "\"map\"", " 2 ", "\"three\"",
                             "NumberFormatException",
                             "resume the job");
             isCorrected.set(true);

@@ -11,6 +11,7 @@ import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.io.TextFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -130,6 +131,7 @@ class FailingUserCodeTest {
     void fileInPlaceOfAnOutputFolderIsNamed(@TempDir Path folder) throws IOException {
         var file = Files.createFile(folder.resolve("out"));
         assertFails(flow -> numbers(flow).sink("out", TextFiles.transactional(file)))
-                .hasMessageContainingAll(file.toString(), "it is not a folder");
+                .hasMessageContaining(file.toString())
+                .hasStackTraceContaining(NotDirectoryException.class.getName());
     }
 }

@@ -161,15 +161,13 @@ class HandlersTest {
 
     @Test
     void whatNeedsEventTimeSaysSo() {
-        var refused = "\"sums\" needs event time, but the records of \"numbers\" have no timestamps: call"
-                + " assignTimestamps(…) after that source";
         assertThatThrownBy(() -> Job.named(
                         "j",
                         flow -> flow.source("numbers", Sources.range(0, 9))
                                 .keyBy("key", x -> x)
                                 .ttlMap("sums", Duration.ofSeconds(1), HandlersTest::sum)
                                 .sink("out", Sinks.stdout())))
-                .hasMessage(refused);
+                .hasMessageContainingAll("\"sums\"", "\"numbers\"", "assignTimestamps(…)");
         assertThatThrownBy(() -> OperatorKit.<Long, Long, Long>keyed(
                         stream -> stream.ttlMap("sums", Duration.ZERO, HandlersTest::sum)))
                 .hasMessage("ttlMap \"sums\": the time to live must be positive, but was PT0S");

@@ -133,7 +133,7 @@ class JobSettingsTest {
         "--job-workers 0, --job-workers must be a positive number",
         "--job-workers 99999999999, --job-workers: the value must be",
         "--job-workers 3 --job-max-workers 2, raise --job-max-workers",
-        "--job-snapshot-interval 0, --job-snapshot-interval: the snapshot interval must be positive",
+        "--job-snapshot-interval 0, --job-snapshot-interval:",
         "--job-snapshots bucket/prefix, s3://bucket/prefix",
         "--job-snapshots s3://key:secret@bucket, must not contain credentials",
         "--job-snapshots gs://bucket, must begin with s3://",

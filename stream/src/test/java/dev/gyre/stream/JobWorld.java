@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.stream.checkpoint.UnreadableSnapshot;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.exchange.Assignment;
 import dev.gyre.stream.node.JobNodeSettings;
@@ -112,7 +113,7 @@ final class JobWorld {
 
             @Override
             public void failed(RuntimeException failure) {
-                if (String.valueOf(failure.getMessage()).startsWith("the snapshot cannot be read: ")) {
+                if (failure instanceof UnreadableSnapshot) {
                     count("snapshots that could not be read"); // without a leader, for instance: it is tried again
                 } else {
                     throw new AssertionError(failure.getMessage(), failure);

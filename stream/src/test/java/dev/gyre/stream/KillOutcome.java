@@ -117,7 +117,7 @@ enum KillOutcome {
         boolean isDone = end.decision() instanceof Decision.RescaleCommitted
                 || end.decision() instanceof Decision.SnapshotCommitted;
         assertThat(answer).as("of what came to %s", end).isInstanceOf(isDone ? Answer.Done.class : Answer.Failed.class);
-        return isDone ? completed(begin, end, before) : givenUp(end.decision());
+        return isDone ? completed(begin, end, before) : givenUp(log.subList(log.indexOf(end), log.size()));
     }
 
     private static KillOutcome completed(Decided begin, Decided end, Before before) {
@@ -136,9 +136,10 @@ enum KillOutcome {
                 : ((Decision.RescaleBegun) begin).generation();
     }
 
-    private static KillOutcome givenUp(Decision end) {
-        return end instanceof Decision.SnapshotAborted aborted
-                        && !aborted.reason().startsWith("generation")
+    /** The start of a generation aborts the operation in progress, in the decision directly before its own. */
+    private static KillOutcome givenUp(List<Decided> fromEnd) {
+        boolean isByStart = fromEnd.size() > 1 && fromEnd.get(1).decision() instanceof Decision.GenerationStarted;
+        return fromEnd.getFirst().decision() instanceof Decision.SnapshotAborted && !isByStart
                 ? ABORTED
                 : NEXT_GENERATION;
     }

@@ -80,7 +80,7 @@ class MisbehavingTest {
         assertThatThrownBy(() ->
                         run(flow -> flow.source("in", Sources.range(0, 10)).sink("out", new Throwing(where))))
                 .isInstanceOf(JobException.class)
-                .hasMessageContaining("\"out\" has failed once")
+                .hasFieldOrPropertyWithValue("operator", "out")
                 .hasMessageContaining("thrown in " + where);
     }
 
@@ -93,7 +93,7 @@ class MisbehavingTest {
     @SuppressWarnings("NullAway") // as users write it
     void nullInPlaceOfAWriterIsTold() {
         assertThatThrownBy(() -> run(flow -> flow.source("in", Sources.of(1L)).sink("out", context -> null)))
-                .hasMessageContaining("\"out\" has failed once")
+                .hasFieldOrPropertyWithValue("operator", "out")
                 .hasMessageContaining("returned null instead of a writer");
     }
 
@@ -121,7 +121,7 @@ class MisbehavingTest {
     void partitionWithoutAPositionWouldBeReadTwice() {
         assertThatThrownBy(() ->
                         run(flow -> flow.source("in", new Nowhere(List.of("a"))).discard()))
-                .hasMessageContaining("\"in\" has failed once")
+                .hasFieldOrPropertyWithValue("operator", "in")
                 .hasMessageContaining("partition \"a\" returned a null position");
     }
 

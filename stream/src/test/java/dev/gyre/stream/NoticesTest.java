@@ -90,7 +90,7 @@ class NoticesTest {
                         running.await();
                     }
                 })
-                .hasMessageContaining("\"map\" has failed once");
+                .hasFieldOrPropertyWithValue("operator", "map");
         assertThatThrownBy(() -> Job.named(
                         "j",
                         flow -> flow.source("in", Sources.of("1")).onError().discard()))

@@ -248,7 +248,7 @@ class OnErrorTest {
                         run(flow -> flow.source("in", Sources.of(1L)).onError().sink("out", Sinks.forEach(value -> {
                             throw new StorageException(StorageException.Kind.FULL, "the disk is full");
                         }))))
-                .hasMessageContaining("\"out\" has failed once")
+                .hasFieldOrPropertyWithValue("operator", "out")
                 .hasMessageContaining("the disk is full")
                 .hasMessageNotContaining("onError");
     }

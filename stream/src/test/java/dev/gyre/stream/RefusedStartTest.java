@@ -10,6 +10,7 @@ import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.CompatibilityReport.Finding;
 import dev.gyre.stream.api.CompatibilityReport.Verdict;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.node.JobControl;
 import java.io.IOException;
@@ -83,7 +84,8 @@ class RefusedStartTest {
         var run = Upgrade.secondRun();
         assertThatThrownBy(() -> LocalJob.start(counting(run, 16, "numbers"), durable()))
                 .isInstanceOf(JobException.class)
-                .hasMessageContaining("the snapshot has 8 key groups, but the job has 16");
+                .hasFieldOrPropertyWithValue("operator", "key groups")
+                .hasMessageContainingAll( " 8", " 16");
         assertThatThrownBy(() -> LocalJob.start(counting(run, 8, "other"), durable()))
                 .isInstanceOfSatisfying(
                         JobException.class, e -> assertThat(e.operator()).isEqualTo("in"));
@@ -119,7 +121,7 @@ class RefusedStartTest {
             assertThat(status.generation())
                     .as("the first after that of the savepoint")
                     .isEqualTo(2);
-            assertThat(status.notices()).asString().contains("\"in\" has table \"other\"");
+            assertThat(status.notices()).asString().contains("\"in\"", "\"other\"", "\"numbers\"");
         }
         assertThat(run.output()).isEmpty();
     }
@@ -213,7 +215,7 @@ class RefusedStartTest {
             assertThat(running.savepoint(savepoint).join()).isInstanceOf(Answer.Done.class);
         }
         var next = Upgrade.secondRun().job("job", 8, program).startingFrom(savepoint);
-        assertThat(next.check(savepoint).toString()).contains("refuse   \"out\" cannot restore", "\"Receipt\"");
+        assertThat(next.check(savepoint).toString()).contains("refuse   \"out\"", OperatorProblem.STATE_UNREADABLE.id(), "\"Receipt\"");
         assertThatThrownBy(() -> {
                     try (var running = LocalJob.start(next, LocalJob.Settings.workers(1))) {
                         running.await();

@@ -202,7 +202,7 @@ class RollingJobTest {
         var job = copying(new Ticks(3, 10, Duration.ofMillis(1)), TextFiles.transactional(folder));
         ClusterScript.Step refusedAndResumed = cluster -> {
             assertThat(cluster.status().phase()).isEqualTo("suspended");
-            assertThat(cluster.notices()).contains("\"out\"", "files from another run, such as " + old.getFileName());
+            assertThat(cluster.notices()).contains("\"out\"", old.getFileName().toString());
             assertThat(parts(folder)).containsExactly(old);
             cluster.send(new JobControl.ResumeJob());
         };

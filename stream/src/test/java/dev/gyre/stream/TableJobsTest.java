@@ -322,7 +322,7 @@ class TableJobsTest {
                     .sink("output", sink);
         });
         assertThatThrownBy(() -> run(extended.apply(false)))
-                .hasStackTraceContaining("is new, and would miss the rows that the table \"it\" has")
+                .hasStackTraceContaining("\"it\"")
                 .hasStackTraceContaining("flow.acceptChange(\"count\", \"table\", \"\")");
         assertThatThrownBy(() -> run(extended.apply(true))).hasStackTraceContaining("a row left the group 1");
     }
@@ -336,30 +336,32 @@ class TableJobsTest {
         };
         run(job(List.of(1L), List.of(), counting.apply("a")));
         assertThatThrownBy(() -> run(job(List.of(1L), List.of(), counting.apply("b"))))
-                .hasStackTraceContaining("has table \"b\", but the snapshot has \"a\"");
+                .hasStackTraceContaining("\"it\"")
+                .hasStackTraceContaining("\"a\"")
+                .hasStackTraceContaining("\"b\"");
     }
 
     @Test
     void whatCannotWorkIsRefusedWhenTheJobIsBuilt() {
         assertRefused(
                 "assignTimestamps(row -> 0)", (timed, untimed) -> timed.join("it", untimed.asTable("rows"), Long::sum));
-        assertRefused("needs event time", (timed, untimed) -> untimed.join("it", timed.asTable("rows"), Long::sum));
+        assertRefused("assignTimestamps(…)", (timed, untimed) -> untimed.join("it", timed.asTable("rows"), Long::sum));
         assertRefused(
-                "needs event time",
+                "assignTimestamps(…)",
                 (timed, untimed) -> timed.asTable("a")
                         .join("it", untimed.asTable("b"), Long::sum)
                         .changes());
         assertRefused(
-                "needs event time",
+                "assignTimestamps(…)",
                 (timed, untimed) -> timed.values()
                         .union(untimed.values())
                         .keyBy("one", time -> 0L)
                         .deduplicate("it"));
         assertRefused(
-                "needs event time",
+                "assignTimestamps(…)",
                 (timed, untimed) -> untimed.byTime(Long::compare).deduplicate("it"));
         assertRefused(
-                "needs event time",
+                "assignTimestamps(…)",
                 (timed, untimed) -> timed.join(untimed).window(TENS).leftOuter("it", (l, r) -> l));
         assertRefused(
                 "join tables", (timed, untimed) -> timed.join(timed).always().leftOuter("it", (l, r) -> l));

@@ -7,6 +7,7 @@ import dev.gyre.stream.Job;
 import dev.gyre.stream.io.FileSink;
 import dev.gyre.testsupport.Slow;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,7 +97,7 @@ class FlinkRewindTest {
             // This run repeats the checkpoint ids of the later one, and therefore the names of its files.
             stop(flink, runTo(flink, out, older, 40), location);
             assertThatThrownBy(() -> flink.awaitEnd(start(flink, out, newer, 100)))
-                    .hasStackTraceContaining("it already exists, from another run");
+                    .hasStackTraceContaining(FileAlreadyExistsException.class.getName());
 
             for (var file : publishedFiles(out)) {
                 if (!beforeRewind.contains(file)) {

@@ -187,7 +187,7 @@ class TroubleTest {
     @Test
     void schemaThatWouldDropAComponentIsRefusedAtOnce() {
         assertThatThrownBy(() -> registry.protobuf(Order.class).schema(PROTO.replace("customer", "buyer")))
-                .hasMessageContaining("Order.customer is not among the fields");
+                .hasMessageContaining("Order.customer");
         assertThatThrownBy(() -> registry.protobuf(Order.class).schema("message {"))
                 .hasMessageContaining("not valid Protobuf");
     }

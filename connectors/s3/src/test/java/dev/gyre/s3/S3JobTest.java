@@ -242,9 +242,10 @@ class S3JobTest {
             try {
                 limit.set(200);
                 await().atMost(Minio.PATIENCE)
-                        .untilAsserted(() -> assertThat(status(host).notices())
-                                .anyMatch(notice ->
-                                        notice.contains("s3://snapshots/outage") && notice.contains("not answer")));
+                        .untilAsserted(() -> assertThat(status(host).findings())
+                                .anyMatch(found -> (found.is(JobProblem.SNAPSHOT_BUCKET_SILENT)
+                                                || found.is(JobProblem.SNAPSHOTS_FAILING))
+                                        && found.text().contains("s3://snapshots/outage")));
             } finally {
                 minio.restart();
             }

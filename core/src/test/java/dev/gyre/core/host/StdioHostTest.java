@@ -307,7 +307,7 @@ class StdioHostTest {
             assertThat(host.run(lines(INIT, ECHO), out)).isEqualTo(StdioHost.EXIT_DISK);
             assertThat(out.toString(StandardCharsets.UTF_8))
                     .contains("the service could not be created")
-                    .contains("in use by another node");
+                    .contains(folder.resolve("n1").toString());
         }
     }
 

@@ -170,7 +170,7 @@ class ExtraFaultsTest {
                 new Fault.ClogLink("n7", "n0"),
                 new Fault.Partition(List.of(List.of("n0"), List.of("n7"))))) {
             assertThatThrownBy(() -> silent().run(1, run -> run.inject(fault)))
-                    .hasMessageContaining("n7 is not one of the nodes [n0, n1, n2]");
+                    .hasMessageContainingAll("n7", "[n0, n1, n2]");
         }
     }
 

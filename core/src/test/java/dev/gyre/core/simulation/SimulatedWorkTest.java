@@ -120,6 +120,8 @@ class SimulatedWorkTest {
                 })
                 .nodes(1)
                 .run(1, run -> {});
-        assertThat(refusal.join()).hasMessageStartingWith("signals().send must be called on the thread of n0");
+        assertThat(refusal.join())
+                .isInstanceOf(IllegalStateException.class)
+                .hasMessageContainingAll("signals().send", "n0");
     }
 }

@@ -6,6 +6,7 @@ import dev.gyre.admin.AdminClient;
 import dev.gyre.admin.Cluster;
 import dev.gyre.core.Outcome;
 import dev.gyre.net.NetClient;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.ReleaseCheck;
 import java.io.IOException;
@@ -82,7 +83,9 @@ class FullRestoreTest {
                     .toList();
             var outcomes = puts.stream().map(CompletableFuture::join).toList();
             if (outcomes.stream().anyMatch(outcome -> !(outcome instanceof Outcome.Ok))) {
-                assertThat(outcomes.toString()).contains("exceeds the quota");
+                assertThat(outcomes)
+                        .anyMatch(outcome -> outcome instanceof Outcome.Failed<?>(var error)
+                                && error.problem().is(RaftProblem.STATE_QUOTA_EXCEEDED));
                 return;
             }
         }

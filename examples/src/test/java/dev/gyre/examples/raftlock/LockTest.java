@@ -3,6 +3,7 @@ package dev.gyre.examples.raftlock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.examples.lock.LockNode.Msg;
 import dev.gyre.examples.raftlock.RaftLockNode.Lock;
 import java.util.TreeSet;
@@ -15,7 +16,7 @@ final class LockTest {
     void lockHasOneHolderWhoAloneGivesItBack() {
         assertThat(lock.serve(new Msg.Acquire(1))).isEqualTo(new Msg.AcquireOk());
         assertThatThrownBy(() -> lock.serve(new Msg.Acquire(2))).hasMessageContaining("taken");
-        assertThatThrownBy(() -> lock.serve(new Msg.Release(2))).hasMessageContaining("2 does not hold the lock");
+        assertThatThrownBy(() -> lock.serve(new Msg.Release(2))).hasFieldOrPropertyWithValue("code", ErrorCode.PRECONDITION_FAILED);
         assertThat(lock.holder()).containsExactly(1L);
         assertThat(lock.serve(new Msg.Release(1))).isEqualTo(new Msg.ReleaseOk());
         assertThat(lock.serve(new Msg.Acquire(2))).isEqualTo(new Msg.AcquireOk());

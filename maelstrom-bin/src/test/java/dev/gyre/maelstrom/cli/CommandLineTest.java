@@ -1,6 +1,9 @@
 package dev.gyre.maelstrom.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -44,6 +47,15 @@ abstract class CommandLineTest {
     /** Runs a command whose words have no spaces in them. */
     int command(String words) {
         return run(words.replace("FOLDER", folder.toString()).split(" +"));
+    }
+
+    /** Replays a stored run that has failed, and checks that it fails again with the same history. */
+    void assertFailureReplays(Path run) throws IOException {
+        var stored = run.toRealPath();
+        assertThat(run("replay", stored.toString())).as(this::out).isOne();
+        var replayed = store().resolve("latest").toRealPath();
+        assertThat(replayed).isNotEqualTo(stored);
+        assertThat(replayed.resolve("history.jsonl")).hasSameTextualContentAs(stored.resolve("history.jsonl"));
     }
 
     private static PrintStream print(ByteArrayOutputStream to) {

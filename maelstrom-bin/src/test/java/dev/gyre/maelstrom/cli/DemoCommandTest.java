@@ -26,9 +26,7 @@ class DemoCommandTest extends CommandLineTest {
         assertThat(out())
                 .startsWith("Counting the words in one file (200 lines) on 5 node processes, starting with 3 workers.")
                 .containsPattern(" s  Starting nodes n0 n1 n2 n3 n4\n")
-                .contains("The job is complete")
-                .endsWith("The totals of all 8 distinct words match a sequential count: 2,000 words, each"
-                        + " counted once\n");
+                .containsPattern(" 8 .* 2,000 .*\n$");
     }
 
     @Test

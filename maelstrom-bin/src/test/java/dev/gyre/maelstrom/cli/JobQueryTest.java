@@ -137,7 +137,7 @@ class JobQueryTest {
                     .contains(PRICE);
             assertThat(client.ask(secret.toRequest(), TIMEOUT).join())
                     .asString()
-                    .contains("does not let clients query");
+                    .contains(ErrorCode.NOT_SUPPORTED.toString(), "secret");
             assertThat(client.ask(unnamed.toRequest(), TIMEOUT).join())
                     .asString()
                     .contains("name one of [shop]");

@@ -21,7 +21,7 @@ class NemesisReplicaTest extends CommandLineTest {
     }
 
     @Test
-    void membersLeaveAndReturnTheSameWayInAReplay() {
+    void membersLeaveAndReturnTheSameWayInAReplay() throws Exception {
         // Requiring total availability makes the run fail, so that it is stored.
         assertThat(command(TOTALS + "--nemesis membership --availability total --seeds 1 --no-shrink"))
                 .isOne();
@@ -32,8 +32,7 @@ class NemesisReplicaTest extends CommandLineTest {
                 .contains(
                         "\"stop-remove-member\",\"value\":\"committed\"",
                         "\"stop-add-member\",\"value\":\"committed\"");
-        command("replay");
-        assertThat(out()).startsWith("The history is the same, line by line.");
+        assertFailureReplays(store().resolve("latest"));
     }
 
     @Test

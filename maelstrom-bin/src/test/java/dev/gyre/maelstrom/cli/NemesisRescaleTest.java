@@ -41,7 +41,7 @@ class NemesisRescaleTest extends CommandLineTest {
                 .isZero();
         assertThat(command(SIMULATE + " --seeds 1 --nemesis all,rescale --service " + FIXTURE + "UserServices$Right"))
                 .isOne();
-        assertThat(out()).contains("cannot be rescaled");
+        assertThat(out()).contains("rescale", "10 not-supported");
     }
 
     @Test
@@ -63,8 +63,7 @@ class NemesisRescaleTest extends CommandLineTest {
         assertThat(first.resolve("results.json")).content().containsPattern("\"committed-count\" : [1-9]");
         assertThat(first.resolve("test.json")).content().contains("\"rescale\"");
 
-        command("replay " + first);
-        assertThat(out()).startsWith("The history is the same, line by line. The verdict is the same.\n");
+        assertFailureReplays(first);
     }
 
     @Test
@@ -75,7 +74,7 @@ class NemesisRescaleTest extends CommandLineTest {
         assertThat(latest().resolve("results.json")).content().containsPattern("\"committed-count\" : [1-9]");
 
         assertThat(processes("KNOWS_NO_RESCALE")).isOne();
-        assertThat(out()).contains("cannot be rescaled: it answered rescale with error 10 not-supported: what?");
+        assertThat(out()).contains("10 not-supported: what?");
     }
 
     private int processes(String fault) {

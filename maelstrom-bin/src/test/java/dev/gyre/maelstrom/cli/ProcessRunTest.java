@@ -93,7 +93,7 @@ class ProcessRunTest {
     @CsvSource({
         "DIES,Node n0 exited with code 3,something terrible happened",
         "GARBAGE,Line \\d+ of node n0's output is not JSON,The line is: Got a message!",
-        "UNKNOWN_DEST,'Line \\d+ of node n0''s output names an unknown dest, \"n77\"','\"type\":\"hello\"'",
+        "UNKNOWN_DEST,'.*n0.*dest.*\"n77\"','\"type\":\"hello\"'",
         "REJECTS_INIT,Node n0 answered init with,not today",
         "MUTE,Node n0 did not answer init within 10 s,n0 says nothing"
     })

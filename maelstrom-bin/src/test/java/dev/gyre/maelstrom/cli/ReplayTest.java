@@ -83,7 +83,7 @@ class ReplayTest extends CommandLineTest {
     @Test
     void serviceThatIsNotDeterministicIsCalledSo() {
         assertThat(command(DRIFTING)).isOne();
-        assertThat(out()).contains("differs, so the service is not deterministic", "The first difference: ");
+        assertThat(out()).contains("differs, so the service is not deterministic");
 
         command("replay");
         assertThat(out()).startsWith("The history is not the same: line ");

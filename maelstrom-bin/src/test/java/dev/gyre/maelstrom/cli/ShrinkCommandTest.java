@@ -26,8 +26,7 @@ class ShrinkCommandTest extends CommandLineTest {
                 .contains("to 1 node, 0 faults and 1 operation:\n►")
                 .contains("\nmaelstrom replay " + shrunk + "\n");
 
-        assertThat(command("replay " + shrunk)).isOne();
-        assertThat(out()).startsWith("The history is the same, line by line. The verdict is the same.\n");
+        assertFailureReplays(shrunk);
 
         // the replay of a replay, with a script that was changed by hand
         var script = latest().resolve("script.json");

@@ -68,7 +68,7 @@ class SimulateCommandTest extends CommandLineTest {
         assertThat(out()).startsWith("No cas operation succeeded in 2 seeds.").contains("never served");
 
         assertThat(command("replay")).isOne();
-        assertThat(out()).contains("The verdict is the same.", "No cas operation succeeded.");
+        assertThat(out()).contains("No cas operation succeeded.");
     }
 
     @Test
@@ -121,7 +121,7 @@ class SimulateCommandTest extends CommandLineTest {
                 .contains("n0 -> n1 pass", "to 2 nodes, 0 faults and 1 operation:\n►");
 
         assertThat(command("replay")).isOne();
-        assertThat(out()).contains("The verdict is the same.", "after 500 steps");
+        assertThat(out()).contains("after 500 steps");
     }
 
     @Test

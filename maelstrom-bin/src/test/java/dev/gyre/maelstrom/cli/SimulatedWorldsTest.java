@@ -77,13 +77,12 @@ class SimulatedWorldsTest extends CommandLineTest {
     }
 
     @Test
-    void someSeedsEncodeTheirMessagesUnlessVariationIsOff() {
+    void someSeedsEncodeTheirMessagesUnlessVariationIsOff() throws Exception {
         assertThat(sweep("needs-long", "--no-variation")).as(out()).isZero();
 
         assertThat(sweep("needs-long", "")).isOne();
         assertThat(out()).contains("ClassCastException", "messages encoded as JSON");
-        assertThat(command("replay")).isOne();
-        assertThat(out()).contains("The history is the same");
+        assertFailureReplays(store().resolve("latest"));
     }
 
     @Test

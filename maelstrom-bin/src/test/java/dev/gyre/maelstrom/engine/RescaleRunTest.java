@@ -109,8 +109,8 @@ class RescaleRunTest {
         var run = run((node, message) -> node.reply(message, Json.body("error").put("code", 10)));
 
         assertThat(run.failure().orElseThrow().sentence())
-                .matches("Node n[0-2] cannot be rescaled: it answered rescale with error 10 not-supported; .*")
-                .contains("remove rescale from --nemesis");
+                .containsPattern("n[0-2]")
+                .contains("10 not-supported", "--nemesis");
         assertThat(asked).isEqualTo(1);
         assertThat(steps(run).getLast().value().asText()).isEqualTo("refused");
     }

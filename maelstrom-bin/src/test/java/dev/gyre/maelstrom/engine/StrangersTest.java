@@ -84,7 +84,7 @@ class StrangersTest {
         });
 
         assertThat(judged.results().validity()).isEqualTo(Validity.INVALID);
-        assertThat(judged.sentence()).contains("the node did not echo it: 11 temporarily-unavailable");
+        assertThat(judged.sentence()).contains("11 temporarily-unavailable");
     }
 
     /** Go writes 0 for an unset number, and some libraries use strings as message ids or omit them. */

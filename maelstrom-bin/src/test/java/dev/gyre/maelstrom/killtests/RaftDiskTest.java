@@ -204,7 +204,8 @@ class RaftDiskTest {
             assertThatThrownBy(() -> second.start("n1"))
                     .cause()
                     .isInstanceOf(StorageException.class)
-                    .hasMessageContainingAll(folder.resolve("n1").toString(), "in use by another node");
+                    .hasNoCause()
+                    .hasMessageContaining(folder.resolve("n1").toString());
             store.hasAll("n1");
         }
     }

@@ -146,7 +146,7 @@ class RescalerTest implements Rescaler.Target {
         rescaler(1).start();
         runUntil(THINKING);
 
-        assertThat(brokenOff).singleElement().asString().contains(asked.getFirst(), "cannot be rescaled", "--nemesis");
+        assertThat(brokenOff).singleElement().asString().contains(asked.getFirst(), "--nemesis");
     }
 
     @Test

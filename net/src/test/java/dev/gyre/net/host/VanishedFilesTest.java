@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.Event;
+import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.StorageException;
 import dev.gyre.net.NetNode;
@@ -54,7 +55,7 @@ class VanishedFilesTest {
         try (var node = start()) {
             Files.delete(folder.resolve("n0/log"));
 
-            await().until(() -> readiness(node).contains("log has been deleted or replaced"));
+            await().until(() -> readiness(node).contains(NodeProblem.FILES_LOST.id()));
             assertThat(node.call(new Msg.Signals(), Duration.ofSeconds(30)).join())
                     .isInstanceOf(Outcome.Unknown.class);
             assertThat(node.stop(Duration.ofSeconds(30))).isFalse();

@@ -20,6 +20,8 @@ final class Leader<E> extends Role<E> {
      */
     private static final int FIRST_CHECK_TIMEOUTS_MAX = 4;
 
+    static final String HANDING_OVER = "leadership is being handed over";
+
     private final ProgressTracker peers = new ProgressTracker();
     private final SnapshotSource<E> snapshots;
     private final Replicator<E> replicator;
@@ -133,7 +135,7 @@ final class Leader<E> extends Role<E> {
     @Override
     Answer propose(List<E> values) {
         if (transfer.isInProgress()) {
-            return new Answer.Overloaded("leadership is being handed over");
+            return new Answer.Overloaded(HANDING_OVER);
         }
         if (values.isEmpty()) {
             return new Answer.Refused("no value was proposed");
@@ -176,7 +178,7 @@ final class Leader<E> extends Role<E> {
     @Override
     Answer changeMembership(Membership target) {
         return transfer.isInProgress()
-                ? new Answer.Overloaded("leadership is being handed over")
+                ? new Answer.Overloaded(HANDING_OVER)
                 : change.begin(target);
     }
 

@@ -61,8 +61,11 @@ public final class ProposalRouter<E> {
     /** The leader counts as unresponsive when the oldest proposal has waited for this part of its timeout. */
     private static final int UNRESPONSIVE_DIVISOR = 4;
 
-    private static final String SUPERSEDED = "it was superseded by the log of a new leader";
-    private static final String SKIPPED = "this node caught up from a snapshot, which may or may not include it";
+    // The events of proposals have no problem code, so tests tell their reasons apart by these constants.
+    public static final String NO_LEADER = "no leader was found";
+    public static final String UNCONFIRMED = "not known to be committed";
+    public static final String SUPERSEDED = "it was superseded by the log of a new leader";
+    public static final String SKIPPED = "this node caught up from a snapshot, which may or may not include it";
 
     /** The receiver of the outcomes of proposals made at this node. */
     public interface Listener<E> {
@@ -568,10 +571,10 @@ public final class ProposalRouter<E> {
     }
 
     private RaftEvent<E> timedOut(Open<E> one, RoleName role) {
-        var reason = role == RoleName.LEADER ? "the leader was too busy to append it" : "no leader was found";
+        var reason = role == RoleName.LEADER ? "the leader was too busy to append it" : NO_LEADER;
         long millis = options.proposals().timeout().toMillis();
         return one.stage == Stage.WAITING
                 ? new RaftEvent.ProposalFailed<>(one.value, reason + " within " + millis + " ms")
-                : new RaftEvent.ProposalUnknown<>(one.value, "not known to be committed within " + millis + " ms");
+                : new RaftEvent.ProposalUnknown<>(one.value, UNCONFIRMED + " within " + millis + " ms");
     }
 }

@@ -3,6 +3,7 @@ package dev.gyre.raft.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Problem;
 import dev.gyre.raft.replicated.Growth;
 import java.util.concurrent.TimeUnit;
@@ -76,7 +77,8 @@ class StateQuotaTest {
         quota.applied(1, 10);
 
         nowMillis.addAndGet(899);
-        assertThatThrownBy(() -> quota.admit("put", Growth.POSSIBLE)).hasMessageEndingWith("retry");
+        assertThatThrownBy(() -> quota.admit("put", Growth.POSSIBLE))
+                .hasFieldOrPropertyWithValue("code", ErrorCode.TEMPORARILY_UNAVAILABLE);
 
         nowMillis.incrementAndGet();
         quota.admit("put", Growth.POSSIBLE);

@@ -525,7 +525,7 @@ class AdminTest {
             var altered = new String(BACKUP, UTF_8).replace("key 17", "key 71").getBytes(UTF_8);
             operator.begin("n0", BACKUP);
             operator.upload("n0", altered, 0, altered.length);
-            operator.commit("n0", refused(ErrorCode.PRECONDITION_FAILED, "digest"));
+            operator.commit("n0", refused(ErrorCode.PRECONDITION_FAILED, "[backup-unreadable]", "SHA-256"));
             operator.expectEverywhere(Map.of("before", "x"));
         });
     }
@@ -534,7 +534,7 @@ class AdminTest {
     void idleUploadIsDropped() {
         run(calm(), operator -> {
             operator.begin("n1", BACKUP);
-            operator.status("n1", status -> assertThat(status.problems()).anyMatch(text -> text.contains("restore")));
+            operator.status("n1", status -> assertThat(status.problems()).singleElement().asString().contains(" " + BACKUP.length + " "));
             operator.pause(Duration.ofSeconds(62));
             NODES.forEach(node -> operator.status(
                     node, status -> assertThat(status.problems()).isEmpty()));

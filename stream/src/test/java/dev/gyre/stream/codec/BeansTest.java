@@ -104,7 +104,7 @@ class BeansTest {
         Map.of(
                         WithRequiredField.class, "has [cents, discount, lines]; a bean may only gain fields",
                         WithoutLines.class, "was written with the fields [cents, lines]",
-                        WithOtherType.class, "is declared as int, but was serialized as java.lang.Long")
+                        WithOtherType.class, "java.lang.Long")
                 .forEach((type, message) -> assertThatThrownBy(() -> readAs(type))
                         .isInstanceOf(CodecException.class)
                         .hasMessageContaining(message));

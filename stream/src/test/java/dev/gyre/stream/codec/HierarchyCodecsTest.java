@@ -177,7 +177,7 @@ class HierarchyCodecsTest {
     @Test
     void codecOfAConcreteClassCoversSubclassesOnlyIfItSaysSo() {
         assertThatThrownBy(() -> roundTrip(Types.builtIn().with(Animal.class, new AnimalCodec(false, true)), new Dog()))
-                .hasMessageContaining("Dog is not among the types");
+                .hasMessageContainingAll("Dog", "flow.types(");
         assertThat(roundTrip(Types.builtIn().with(Animal.class, new AnimalCodec(true, true)), new Dog()))
                 .isInstanceOf(Dog.class);
         assertThatThrownBy(() -> roundTrip(Types.builtIn().with(Animal.class, new AnimalCodec(true, false)), new Dog()))

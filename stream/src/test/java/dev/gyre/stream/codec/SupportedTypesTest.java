@@ -280,7 +280,7 @@ class SupportedTypesTest {
             out.writeVarint(0);
             assertThatThrownBy(() -> TYPES.fromBytes(out.toBytes(), "part"))
                     .isInstanceOf(CodecException.class)
-                    .hasMessageContaining("\"java.lang.Thread\" is not among the types");
+                    .hasMessageContainingAll("\"java.lang.Thread\"", "flow.types(");
         }
     }
 

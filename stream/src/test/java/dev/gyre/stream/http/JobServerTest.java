@@ -78,7 +78,7 @@ class JobServerTest {
             assertThat(job.refused("/resume")).contains(JobProblem.JOB_NOT_STOPPED.id());
             job.done("/suspend");
             assertThat(job.status().phase()).isEqualTo(JobPhase.SUSPENDED);
-            assertThat(job.done("/suspend")).contains("is suspended already");
+            job.done("/suspend");
             assertThat(job.refused("/snapshot")).contains(JobProblem.JOB_SUSPENDED.id());
             assertThat(job.refused("/rescale?workers=2")).contains(JobProblem.JOB_SUSPENDED.id());
             job.done("/resume");

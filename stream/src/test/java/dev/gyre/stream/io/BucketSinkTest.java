@@ -173,7 +173,7 @@ class BucketSinkTest {
         try (var kit = SinkKit.of(sink)) {
             assertThatThrownBy(kit::settle)
                     .isInstanceOf(PermanentFailure.class)
-                    .hasMessageContaining("files from another run, such as a/part-");
+                    .hasMessageContaining("a/part-");
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.entry;
 
+import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
@@ -155,7 +156,7 @@ class FileSinkTest {
         original.write("a");
         original.snapshot();
         original.close();
-        assertThatThrownBy(() -> SinkKit.of(lines())).hasMessageContaining("files from another run");
+        assertThatThrownBy(() -> SinkKit.of(lines())).hasMessageContaining("part-");
         original.copyFromSavepoint(lines()).close();
         assertThat(files(folder)).containsExactly(entry(FIRST, List.of("a")));
     }
@@ -313,8 +314,8 @@ class FileSinkTest {
             }
         };
         try (var kit = SinkKit.of(lines().on(full))) {
-            assertThatThrownBy(() -> kit.write("a")).hasMessageContaining("the disk is full");
-            assertThatThrownBy(kit::prepare).hasMessageContaining("the disk is full");
+            assertThatThrownBy(() -> kit.write("a")).hasFieldOrPropertyWithValue("kind", StorageException.Kind.FULL);
+            assertThatThrownBy(kit::prepare).hasFieldOrPropertyWithValue("kind", StorageException.Kind.FULL);
         }
     }
 

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -205,7 +206,7 @@ class TransactionalFilesTest {
         }
         Files.writeString(folder.resolve("file"), "");
         assertThatThrownBy(() -> SinkKit.of(TextFiles.transactional(folder.resolve("file"))))
-                .hasMessageContaining("it is not a folder");
+                .hasCauseInstanceOf(NotDirectoryException.class);
     }
 
     @Test
@@ -249,7 +250,7 @@ class TransactionalFilesTest {
                         + " cannot be written: the disk is full; free some space, and let the job recover")
                 .extracting(e -> ((StorageException) e).kind())
                 .isEqualTo(StorageException.Kind.FULL);
-        assertThatThrownBy(kit::prepare).as("even if the record was skipped").hasMessageContaining("the disk is full");
+        assertThatThrownBy(kit::prepare).as("even if the record was skipped").hasFieldOrPropertyWithValue("kind", StorageException.Kind.FULL);
         kit.crash();
         assertThat(output(folder)).containsExactly("a");
         assertThat(names()).hasSize(1);
@@ -279,8 +280,8 @@ class TransactionalFilesTest {
         };
         try (var writer = new AppendingWriter(fullOnce, folder.resolve("lines"))) {
             writer.write("buffered", 0);
-            assertThatThrownBy(() -> writer.write("x".repeat(100_000), 0)).hasMessageContaining("the disk is full");
-            assertThatThrownBy(() -> writer.prepare(1)).hasMessageContaining("the disk is full");
+            assertThatThrownBy(() -> writer.write("x".repeat(100_000), 0)).hasFieldOrPropertyWithValue("kind", StorageException.Kind.FULL);
+            assertThatThrownBy(() -> writer.prepare(1)).hasFieldOrPropertyWithValue("kind", StorageException.Kind.FULL);
         }
     }
 

@@ -115,7 +115,7 @@ class CompatibilityTest {
         assertThat(report.notes()).singleElement().asString().contains("no manifest");
         assertThat(Compatibility.refusal(Compatibility.compare(stored, program(Declaration.SINK)))
                         .orElseThrow())
-                .hasMessageContainingAll("\"gone\" has state", "Also, \"n\" is a sink");
+                .hasMessageContainingAll("flow.dropState(\"gone\")", "\"n\"");
     }
 
     @Test

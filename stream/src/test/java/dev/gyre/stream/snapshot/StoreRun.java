@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.simulation.FaultKind;
@@ -15,6 +16,7 @@ import dev.gyre.stream.snapshot.ReplicatedSnapshots.Settings;
 import dev.gyre.stream.snapshot.StoreHost.Call;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -40,9 +42,6 @@ final class StoreRun {
     private static final Duration CHAOS = Duration.ofSeconds(10);
     private static final Duration SETTLE = Duration.ofSeconds(10);
     private static final Duration PATIENCE = Duration.ofSeconds(8);
-
-    /** The text of a client's error when a node does not reply. */
-    private static final String NO_REPLY = "did not reply";
 
     /** The state of an object, as far as clients know. */
     private enum Fate {
@@ -185,7 +184,17 @@ final class StoreRun {
         objects.put(name, known);
         var content = ByteBuffer.wrap(bytes(name, size));
         var slices = List.of(content.slice(0, size / 3), content.slice(size / 3, size - size / 3));
-        ask(client, node, SnapshotStore.Stored.class, store -> store.put(name, slices))
+        // The store's own doubts, as opposed to the timeout of a client that gets no reply.
+        var doubts = new ArrayList<Problem>();
+        Function<SnapshotStore, Promise<SnapshotStore.Stored>> put =
+                store -> store.put(name, slices).then(outcome -> {
+                    if (outcome instanceof Outcome.Unknown<?>(var error)) {
+                        doubts.add(error.problem());
+                        count("put unknown to the store");
+                    }
+                    return Promise.of(outcome);
+                });
+        ask(client, node, SnapshotStore.Stored.class, put)
                 .whenDone(outcome -> {
                     known.fate = switch (outcome) {
                         case Outcome.Ok<SnapshotStore.Stored>(var stored) -> {
@@ -197,12 +206,14 @@ final class StoreRun {
                             yield Fate.REFUSED;
                         }
                         case Outcome.Unknown<SnapshotStore.Stored>(var error) -> {
-                            known.abandonedBy = error.text().contains(NO_REPLY) ? null : hosts.get(node);
+                            known.abandonedBy = doubts.contains(error.problem()) ? hosts.get(node) : null;
                             yield Fate.PERHAPS;
                         }
                     };
+                    // The other refusals with this error code are Raft's, which does not know the object.
                     boolean isFull = outcome instanceof Outcome.Failed<?>(var error)
-                            && error.text().contains("would exceed the limit");
+                            && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)
+                            && error.text().contains(name);
                     count("put " + (isFull ? "refused by the bound" : said(outcome)));
                 });
     }

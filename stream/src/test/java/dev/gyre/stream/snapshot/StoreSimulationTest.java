@@ -17,7 +17,7 @@ class StoreSimulationTest {
             "lives", 6.0,
             "put ok", 20.0,
             "put refused by the bound", 30.0,
-            "put unknown: not known to be committed within # ms", 6.0,
+            "put unknown to the store", 6.0,
             "abandoned", 4.0,
             "read", 60.0,
             "read nothing", 40.0,

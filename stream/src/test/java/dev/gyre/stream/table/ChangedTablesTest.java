@@ -195,7 +195,7 @@ class ChangedTablesTest {
         assertThat(run.refusalsOf(filtered))
                 .singleElement()
                 .asString()
-                .contains("build the table \"rows\"", "flow.acceptChange(\"it\", \"input steps\", \"filter\")");
+                .contains("\"rows\"", "flow.acceptChange(\"it\", \"input steps\", \"filter\")");
     }
 
     @Test

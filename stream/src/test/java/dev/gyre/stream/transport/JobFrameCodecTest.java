@@ -313,8 +313,8 @@ class JobFrameCodecTest {
         assertThatThrownBy(() -> codec.encode(new Frame.Channel(1, 1, batch)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("records from \"")
-                .hasMessageContaining(Unknown.class.getName() + " is not among the types")
-                .hasMessageContaining("register it where the job is built, with flow.types(Unknown.class)");
+                .hasMessageContaining(Unknown.class.getName())
+                .hasMessageContaining("flow.types(Unknown.class)");
         assertThatThrownBy(() -> codec.encode(new Frame.Partition(1, 0, 2, "p1", new Unknown(1))))
                 .isInstanceOfSatisfying(
                         IllegalArgumentException.class,
