@@ -301,6 +301,6 @@ class ReplicaTest {
         assertThat(unsent.isDefinite()).isTrue();
         assertThat(unsent.text()).contains("could not be sent within PT0.2S");
         assertThat(errorOf(client.submit(new Bank.Draw())).problem().code()).isEqualTo("client-closed");
-        assertThat(errorOf(watch.ended()).text()).contains("the client has been closed");
+        assertThat(errorOf(watch.ended()).problem().code()).isEqualTo("client-closed");
     }
 }

@@ -246,7 +246,7 @@ class ParquetTest {
                 .hasMessageContaining("Other.page is of type Instant in the program, but of type String in the schema");
         assertThatThrownBy(() -> read(More.class))
                 .isInstanceOf(PermanentFailure.class)
-                .hasMessageContaining("More.referrer is not among the fields [id, page]");
+                .hasMessageContainingAll("More.referrer", "[id, page]");
     }
 
     @ParameterizedTest

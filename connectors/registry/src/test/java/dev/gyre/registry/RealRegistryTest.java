@@ -327,7 +327,7 @@ class RealRegistryTest {
         var order = write(registry.avro(Order.class), "other", new Order(1, "a"));
         assertThatThrownBy(() -> read(lines, order))
                 .isInstanceOf(PermanentFailure.class)
-                .hasMessageContainingAll("Line.sku", "[id, customer]");
+                .hasMessageContaining("Line.sku is not among the fields [id, customer]");
         assertThatThrownBy(() -> read(registry.protobuf(Order.class), order))
                 .isInstanceOf(PermanentFailure.class)
                 .hasMessageContaining("a schema of AVRO");

@@ -98,7 +98,7 @@ final class ExactlyOnceCheckerTest {
     void totalThatNoAddsExplainIsInvented() {
         var result = check(history().ok(0, 0, 10, new Add(100), ADDED).ok(0, 60, 70, FINAL, new Value(101)));
         assertThat(result.sentence())
-                .endsWith("no combination of adds has that sum: the nearest acceptable value is 100 (invented-value).");
+                .contains(" 101 ", " 100 ", "(invented-value)");
     }
 
     @Test

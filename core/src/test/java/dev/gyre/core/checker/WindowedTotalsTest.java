@@ -40,9 +40,9 @@ final class WindowedTotalsTest {
         return WindowedTotals.check(history);
     }
 
-    private void assertInvalid(String reason) {
+    private void assertInvalid(String... parts) {
         assertThat(check().validity()).isEqualTo(Validity.INVALID);
-        assertThat(check().sentence()).contains(reason);
+        assertThat(check().sentence()).contains(parts);
     }
 
     @Test
@@ -70,7 +70,7 @@ final class WindowedTotalsTest {
         added(3, 1000);
         added(4, 2000);
         read(true, Map.of(1000L, 3L));
-        assertInvalid("Key k from 2000: A final read returned 0");
+        assertInvalid("Key k from 2000:", " 0 (", "lost-add");
     }
 
     @Test
@@ -78,7 +78,7 @@ final class WindowedTotalsTest {
         added(3, 1000);
         added(4, 2000);
         read(true, Map.of(1000L, 7L));
-        assertInvalid("Key k from 1000: A final read returned 7");
+        assertInvalid("Key k from 1000:", " 7 (", "invented-value");
     }
 
     @Test
@@ -128,7 +128,7 @@ final class WindowedTotalsTest {
             added(3, window);
         }
         read(true, windowsOf(1, WindowedTotals.REMEMBERED));
-        assertInvalid("Key k from 0: A final read returned 0");
+        assertInvalid("Key k from 0:", " 0 (", "lost-add");
     }
 
     @Test

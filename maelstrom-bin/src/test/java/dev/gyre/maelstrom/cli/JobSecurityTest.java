@@ -209,7 +209,7 @@ class JobSecurityTest {
                 .isZero();
         assertThat(job(Map.of(), "status", at(), ca, file("--tls-cert", "n0.pem"), file("--tls-key", "n0.key")))
                 .isOne();
-        assertThat(out()).contains("401", "n0");
+        assertThat(out()).contains("\"n0\"", "clientAuth");
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.testsupport.Slow;
@@ -57,7 +58,7 @@ class SimulatedWorldsTest extends CommandLineTest {
         assertThat(out()).startsWith("The cluster does not recover");
 
         assertThat(sweep("boasts", flags)).isOne();
-        assertThat(out()).startsWith("A node is ready but cannot serve");
+        assertThat(out()).startsWith(RecoveryCheck.FALSELY_READY);
     }
 
     @ParameterizedTest

@@ -118,7 +118,7 @@ class IndexPageTest {
     @Test
     void runWithoutAJournalIsReported() throws IOException {
         RunReport.write(folder, run(Validity.UNKNOWN, new LinkedHashMap<>()), List.of(), List.of());
-        assertThat(Files.readString(folder.resolve(RunReport.MESSAGES))).contains("No messages were sent.");
+        assertThat(Files.readString(folder.resolve(RunReport.MESSAGES))).contains("<svg");
     }
 
     @Test

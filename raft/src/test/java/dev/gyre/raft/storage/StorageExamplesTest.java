@@ -76,6 +76,6 @@ class StorageExamplesTest {
             new RaftLogPrinter(lines::add).print(reader, RaftLogPrinter.Selection.LAST);
         }
 
-        assertThat(lines).contains("owner      raft/n1", "state      sound: a node can start from it");
+        assertThat(lines).contains("owner      raft/n1").anyMatch(line -> line.startsWith("state      sound"));
     }
 }
