@@ -6,6 +6,7 @@ import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Request;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.examples.rafttotals.RaftTotalsNode;
 import dev.gyre.examples.rafttotals.RaftTotalsNode.Msg;
@@ -113,6 +114,13 @@ final class TotalsMutants {
                 public void reply(Request request, ErrorCode code, String text) {
                     if (!answered.containsKey(request)) {
                         super.reply(request, code, text);
+                    }
+                }
+
+                @Override
+                public void reply(Request request, RpcError error) {
+                    if (!answered.containsKey(request)) {
+                        super.reply(request, error);
                     }
                 }
             };

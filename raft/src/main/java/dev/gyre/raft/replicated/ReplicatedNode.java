@@ -255,15 +255,21 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
             });
             admin.node()
                     .guarded(admitted)
-                    .whenDone(command -> submit(command.orThrow().get()));
+                    .whenDone(command -> submit(command.orThrow().get(), network));
         } else {
-            submit(new Command<>(message.request(), request));
+            submit(new Command<>(message.request(), request), network);
         }
     }
 
-    /** Proposes a write. Its failure answers the current request, with the problem code that an event would lack. */
-    private void submit(Command<M> command) {
-        raft.submit(command).whenDone(Outcome::orThrow);
+    /** Proposes a write. Unlike an event, the promise names the problem code of a failure. */
+    private void submit(Command<M> command, Network<M> network) {
+        raft.submit(command).whenDone(outcome -> {
+            switch (outcome) {
+                case Outcome.Ok<Long> committed -> {} // answered when it is applied
+                case Outcome.Failed<Long>(var error) -> network.reply(command.client(), error);
+                case Outcome.Unknown<Long>(var error) -> network.reply(command.client(), error.code(), error.text());
+            }
+        });
     }
 
     private void follow(RaftEvent<Command<M>> event, Network<M> network) {
