@@ -1,6 +1,7 @@
 package dev.gyre.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.config.Given.Source;
 import dev.gyre.core.config.Setting;
@@ -197,6 +198,14 @@ class SettingFormsTest {
                 .isNotEmpty()
                 .allSatisfy((setting, actual) ->
                         assertThat(actual).isEqualTo(new Effective(setting.defaultText(), "default")));
+    }
+
+    @Test
+    @Slow
+    void settingThatOnlyRaftCanRefuseEndsAReplicaWithOneLine() {
+        flags.addAll(List.of("--node=n0", "--listen=localhost:0", "--raft-heartbeat=1s"));
+
+        assertThatThrownBy(() -> start(Kind.REPLICA)).hasMessageContaining("\nerror: --raft-heartbeat").hasMessageNotContaining("\tat ");
     }
 
     @Test

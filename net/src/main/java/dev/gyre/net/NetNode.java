@@ -6,6 +6,9 @@ import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.config.CommandLine;
+import dev.gyre.core.config.Configuration;
+import dev.gyre.core.config.Help;
+import dev.gyre.core.config.InvalidSetting;
 import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.host.NodeRuntime;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -97,7 +100,14 @@ public final class NetNode<M, S> implements AutoCloseable {
         Consumer<String> warnings = warning -> log.warn("{}: {}", settings.nodeId(), warning);
         config.check().forEach(warnings);
         var parser = SettingsParser.ofEmbedded(config, warnings);
-        return launch(parser.applyTo(settings), parser.applyTo(options), payloads, parser.configuring(factory));
+        try {
+            return launch(parser.applyTo(settings), parser.applyTo(options), payloads, parser.configuring(factory));
+        } catch (IllegalStateException e) {
+            if (config.kind() == Configuration.Kind.SERVER && e.getCause() instanceof InvalidSetting wrong) {
+                throw Help.exit(wrong); // as NetSettings.fromCommandLine does for the settings that it can check
+            }
+            throw e;
+        }
     }
 
     /** Starts a node whose flags have already been applied to its settings and options. */

@@ -113,7 +113,7 @@ public record NetSettings(
      * Raft and replicas. Without {@code --listen}, the node listens at its own address in {@code --peers}.
      *
      * <p>Call this from {@code main}. For {@code --help}, it lists the flags and exits. If a setting is wrong, it prints the
-     * reason to standard error and exits with code 2.
+     * reason to standard error and exits with code 2. So does the start of the node, for a value that Raft refuses.
      *
      * @param arguments the command line. The service finds the words that are not Gyre's in its own arguments
      * @since 0.4.0

@@ -8,6 +8,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
 import dev.gyre.core.host.StreamCluster;
 import dev.gyre.raft.core.Limits;
+import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.storage.EntryCodec;
@@ -62,9 +63,11 @@ class LargeEntriesTest {
                     usual.compaction(),
                     usual.leaseDrift());
             var patient = new RaftOptions.Proposing(Duration.ofDays(1), 1 << 16, true);
+            // The only voter stays the leader however long the machine pauses.
+            var members = new Membership(List.of("n0"), List.of(), List.of("n1", "n2"));
             raft = RaftService.embed(
                     node,
-                    RaftOptions.of(CODEC).settings(settings).proposals(patient).inMemory(),
+                    RaftOptions.of(CODEC).settings(settings).members(members).proposals(patient).inMemory(),
                     event -> event);
         }
 

@@ -452,6 +452,8 @@ public final class LocalJob implements JobHandle, AutoCloseable {
         var chosen = overrides.forLocalJob(settings).fields;
         var placed = overrides.place(job, settings);
         var folders = LocalFolders.of(job.name(), chosen.dataDir, placed.snapshotLocation());
+        var own = settings.fields;
+        folders.check(job.name(), placed.snapshotLocation(), LocalFolders.of(job.name(), own.dataDir, own.snapshots.or(job::snapshotLocation)));
         boolean canResume =
                 chosen.dataDir.isPresent() || placed.snapshotLocation().isPresent();
         var interval = chosen.snapshotInterval.or(

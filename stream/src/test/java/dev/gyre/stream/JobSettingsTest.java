@@ -99,6 +99,18 @@ class JobSettingsTest {
     }
 
     @Test
+    void overrideThatWouldLeaveTheProgramsDataBehindIsRefused(@TempDir Path other) throws InterruptedException {
+        var withData = ONE.withDataDir(folder.resolve("data"));
+        run(withData);
+        run(ONE.withSnapshots(folder));
+
+        assertThatIllegalArgumentException().isThrownBy(() -> run(withData, "--data-dir=" + other)).withMessageContaining(folder.toString());
+        assertThatIllegalArgumentException().isThrownBy(() -> run(ONE.withSnapshots(folder), "--job-snapshots=" + other)).withMessageContaining(folder.toString());
+        run(withData, "--job-snapshots=" + other);
+        assertThat(output).as("a job with a data folder moves its snapshots").hasSize(6);
+    }
+
+    @Test
     void missingSnapshotFolderIsRefusedAndNotCreated() {
         var unmounted = folder.resolve("unmounted");
 
@@ -133,7 +145,8 @@ class JobSettingsTest {
         "--job-workers 0, --job-workers must be a positive number",
         "--job-workers 99999999999, --job-workers: the value must be",
         "--job-workers 3 --job-max-workers 2, raise --job-max-workers",
-        "--job-snapshot-interval 0, --job-snapshot-interval:",
+        "--job-snapshot-interval 500, --job-snapshot-interval must be",
+        "--data-dir:data, --data-dir=VALUE",
         "--job-snapshots bucket/prefix, s3://bucket/prefix",
         "--job-snapshots s3://key:secret@bucket, must not contain credentials",
         "--job-snapshots gs://bucket, must begin with s3://",

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The settings that an operator has given: each by a flag, else by a variable, else in the file of {@code --config}. This is
@@ -36,6 +37,9 @@ public final class Configuration {
         /** A process that runs a local job. */
         LOCAL_JOB
     }
+
+    /** Matches several words, one long word, or a long run of Base64. */
+    private static final Pattern CONTENT = Pattern.compile("\\s|^[\\w+=-]{16,}$|[A-Za-z0-9+/]{64}");
 
     private final Kind kind;
     private final List<String> words;
@@ -336,6 +340,9 @@ public final class Configuration {
                 serviceArguments.add(words.get(i++));
                 continue;
             }
+            if (flag.form() == Form.SWITCH && isNetwork && flag != Setting.PRINT_SETTINGS && argument.next().filter("false"::equalsIgnoreCase).isPresent()) {
+                throw new IllegalArgumentException(flag.flag() + " is a switch, which the word false after it does not turn off. Write " + flag.flag() + "=false, or leave it out" + IgnoredSettings.advice(flag.flag()));
+            }
             var own = words.subList(i, i + argument.wordsAs(flag));
             i += own.size();
             boolean isHosts = switch (flag.scope()) {
@@ -424,18 +431,29 @@ public final class Configuration {
             return given;
         }
         var path = Values.expandHome(given.value());
+        if (mayBeSecret(flag, path) && !new File(path).exists()) {
+            throw new IllegalArgumentException(given.origin() + " must be " + flag.form().description() + " on this machine. Its value is not shown, because it may hold a secret");
+        }
         if (isEmbedded) {
             return given.withValue(path); // the program may have chosen another path
         }
         if (flag == Setting.DATA_DIR) {
             var node = isNetwork ? get(Setting.NODE).map(Given::value).orElse("") : "";
             path = DataFolder.choose(path, given.literal(), node, warnings::add);
+            if (new File(path).getName().equals(node) && DataFolder.hasData(path, "") && !new File(path, node).exists()) {
+                warnings.add(given.origin() + " seems to be the subfolder of " + node + ", so the node starts empty in " + new File(path, node) + ". To use the files in " + path + ", name the folder above it");
+            }
         }
         if (File.separatorChar == '/' && path.matches("([A-Za-z]:|\\.{1,2}|\\\\)\\\\.*") && !new File(path).exists()) {
             throw new IllegalArgumentException(
                     given.origin() + " is the Windows path " + path + "; give a path on this machine");
         }
         return given.withValue(path);
+    }
+
+    /** Returns whether a value looks like a URL, or like the content of a key or token file instead of its path. */
+    private boolean mayBeSecret(Setting setting, String value) {
+        return setting.isForSecurity() ? CONTENT.matcher(value).find() : !isEmbedded && value.contains("://");
     }
 
     private static Path path(String text) {

@@ -31,14 +31,15 @@ public record Given(String value, String literal, Source source, String origin) 
                 .map(argument -> byFlag(setting, argument.valueFor(setting).orElse("")));
     }
 
-    /** Finds a setting's variable. For replicas and jobs, a blank one counts as absent. */
+    /** Finds a setting's variable. For replicas and jobs, a blank one counts as absent. An older name needs no unit. */
     static Optional<Given> in(Map<String, String> environment, Setting setting) {
         for (var name : setting.variables()) {
             var text = environment.get(name);
             if (text != null && !(setting.isForService() && text.isBlank())) {
                 // The version is stored, and compared with those of the other nodes.
                 var value = setting == Setting.JOB_VERSION ? text : ConfigFile.unquote(text);
-                return Optional.of(new Given(value, text, Source.VARIABLE, name));
+                boolean countsSeconds = !name.equals(setting.variable()) && setting.form() == Form.DURATION && Form.COUNT.fits(value);
+                return Optional.of(new Given(countsSeconds ? value + "s" : value, text, Source.VARIABLE, name));
             }
         }
         return Optional.empty();

@@ -7,6 +7,7 @@ import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -89,6 +90,7 @@ final class IgnoredSettings {
             boolean isUnknown = argument.isDashed()
                     && !own.contains(argument.name())
                     && Setting.ofFlag(argument.name()).isEmpty();
+            flagAtStartOf(argument).filter(flag -> isUnknown && flag.isForLocalJob() && !own.contains(flag.flag())).ifPresent(flag -> reportJoinedValue(flag, true));
             for (var setting : Setting.all()) {
                 if (isUnknown
                         && setting.isForLocalJob()
@@ -117,19 +119,23 @@ final class IgnoredSettings {
     }
 
     /** Reports a flag that shares its word with its value, as when both are one element of a list in YAML. */
-    private void reportJoinedValue(Setting flag) {
+    private void reportJoinedValue(Setting flag, boolean isRefused) {
         var problem = flag.flag() + " and its value are one argument. Separate them, or write " + flag.flag() + "=VALUE"
                 + advice(flag.flag());
-        if (isUnsetAndCritical(flag)) {
+        if (isRefused) {
             throw new IllegalArgumentException(problem);
         }
         warnings.add(problem);
     }
 
+    private static Optional<Setting> flagAtStartOf(Argument argument) {
+        return Setting.ofFlag(argument.name().split("[\\s:]", 2)[0]);
+    }
+
     private void checkSpelling(Argument argument, List<String> arguments) {
-        var joined = Setting.ofFlag(argument.name().split("[\\s:]", 2)[0]);
+        var joined = flagAtStartOf(argument);
         if (joined.isPresent()) {
-            joined.filter(flag -> !own.contains(flag.flag())).ifPresent(this::reportJoinedValue);
+            joined.filter(flag -> !own.contains(flag.flag())).ifPresent(flag -> reportJoinedValue(flag, isUnsetAndCritical(flag)));
             return;
         }
         if (isNetwork
@@ -183,6 +189,7 @@ final class IgnoredSettings {
         Setting.all()
                 .forEach(setting ->
                         setting.variables().forEach(name -> known.put(name.substring(PREFIX.length()), setting)));
+        Setting.all().stream().filter(setting -> setting.reader() == Reader.RAFT).forEach(setting -> known.put(setting.shortKey(), setting));
         var misspelt = new ArrayList<String>();
         for (var name : new TreeSet<>(names)) {
             if (!name.regionMatches(true, 0, PREFIX, 0, PREFIX.length())) {

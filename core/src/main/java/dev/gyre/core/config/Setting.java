@@ -219,7 +219,7 @@ public enum Setting {
     JOB_SNAPSHOT_INTERVAL(
             Reader.JOB,
             Scope.UNLESS_OWN,
-            Form.DURATION_OR_SECONDS,
+            Form.DURATION,
             "1s, if the job can resume",
             "JobSettings.withSnapshotInterval",
             "the pause between snapshots"),
@@ -385,6 +385,11 @@ public enum Setting {
     /** Returns the name on the command line, such as {@code --data-dir}. */
     public String flag() {
         return "--" + key;
+    }
+
+    /** Returns the key without its prefix, as people tend to guess it: {@code workers} for {@code job-workers}. */
+    String shortKey() {
+        return key.replaceFirst("^(job|raft|state)-", "");
     }
 
     /** Returns the flag with a placeholder for its value. */

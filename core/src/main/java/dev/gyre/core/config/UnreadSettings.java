@@ -123,9 +123,9 @@ public final class UnreadSettings {
     }
 
     private boolean resembles(String name, Setting setting) {
-        if (setting.isForJob() && values.isRead(setting) && values.peek(setting).isEmpty()) {
-            return Stream.of(setting.flag(), setting.flag().replace("job-", ""))
-                    .anyMatch(flag -> Spelling.isSlip(name, flag));
+        boolean isWanted = values.isRead(setting) && values.peek(setting).isEmpty();
+        if (isWanted && !setting.shortKey().equals(setting.key()) && Spelling.isSlip(name, setting.shortKey())) {
+            return true;
         }
         return (setting.isForJob() || host != Host.CONFIGURED) && Spelling.isSlip(name, setting.flag());
     }

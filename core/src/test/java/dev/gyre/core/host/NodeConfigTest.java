@@ -162,6 +162,7 @@ class NodeConfigTest {
     @CsvSource({
         "GYRE_JOB_WORKER, did you mean GYRE_JOB_WORKERS?",
         "GYRE_SNAPSHOT, did you mean GYRE_JOB_SNAPSHOTS?",
+        "GYRE_ELECTION_TIMEOUT, did you mean GYRE_RAFT_ELECTION_TIMEOUT?",
         "GYRE_STATEQUOTA, did you mean GYRE_STATE_QUOTA?",
         "GYRE_STATE, because GYRE_JOB_STATE is set too"
     })
@@ -171,6 +172,34 @@ class NodeConfigTest {
                 .singleElement()
                 .asString()
                 .contains(advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GYRE_TLS_KEY, -----BEGIN PRIVATE KEY----- c2Vj/SECRET -----END PRIVATE KEY-----",
+        "GYRE_AUTH_TOKENS, operator admin SECRET",
+        "GYRE_AUTH_TOKENS, 0123456789abcdefSECRET",
+        "GYRE_DATA_DIR, s3://user:SECRET@bucket/prefix"
+    })
+    void secretInPlaceOfAPathIsRefusedAndNotRepeated(String variable, String value) {
+        assertThatThrownBy(() -> NodeConfig.read(words(SERVER), Map.of(variable, value))).hasMessageContaining(variable).hasMessageNotContaining("SECRET");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"--insecure", "--join"})
+    void switchThatIsFollowedByFalseIsNotTurnedOn(String flag) {
+        assertThatThrownBy(() -> NodeConfig.read(words(SERVER + " " + flag + " false"), Map.of())).hasMessageContaining(flag + "=false");
+    }
+
+    @Test
+    void dataFolderThatIsTheNodesOwnSubfolderIsReported(@TempDir Path data) throws IOException {
+        var own = Files.createDirectory(data.resolve("n0"));
+        var line = words(SERVER + " --data-dir " + own);
+        assertThat(NodeConfig.read(line, Map.of()).check()).isEmpty();
+
+        Files.writeString(own.resolve("raft.log"), "entries");
+
+        assertThat(NodeConfig.read(line, Map.of()).check()).singleElement().asString().contains(own.resolve("n0").toString());
     }
 
     @ParameterizedTest

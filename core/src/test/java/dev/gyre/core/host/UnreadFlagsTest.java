@@ -54,6 +54,16 @@ class UnreadFlagsTest {
                 .isEmpty();
     }
 
+    @Test
+    void flagWithoutItsPrefixIsLoggedOnlyIfTheNodeReadsThatSetting() {
+        ServiceFactory<Msg, Void> reader = node -> {
+            SettingValues.of(node.arguments()).markRead(Setting.RAFT_ELECTION_TIMEOUT);
+            return IDLE.create(node);
+        };
+
+        assertThat(warnings(reader, "--election-timeout 2s --quota 1MB")).singleElement().asString().contains("--raft-election-timeout");
+    }
+
     /** Nothing is exposed, and the flag may be the service's own. */
     @Test
     void securityFlagOnlyWarnsWithoutANetwork() {

@@ -21,23 +21,26 @@ public record LocalFolders(Optional<Path> log, Optional<Path> snapshots) {
         return new LocalFolders(Optional.of(data.resolve(LOG)), Optional.of(data.resolve(SNAPSHOTS)));
     }
 
-    /**
-     * Returns the folders of a job with these settings.
-     *
-     * @throws IllegalArgumentException if the job would start afresh although it may have something to resume from
-     */
+    /** Returns the folders of a job with these settings. */
     public static LocalFolders of(String job, Optional<Path> data, Optional<SnapshotLocation> location) {
-        var own = location.flatMap(it -> it.ofJob(job).folder());
-        var folders = data.map(LocalFolders::in)
-                .orElseGet(() -> new LocalFolders(own.map(it -> it.resolve(LOG)), Optional.empty()));
-        if (own.isPresent() && !hasFiles(folders.log.orElseThrow())) {
-            checkFirstStart(
-                    job,
-                    location.flatMap(SnapshotLocation::folder).orElseThrow(),
-                    own.get(),
-                    folders.log.orElseThrow());
+        var besideSnapshots = location.flatMap(it -> it.ofJob(job).folder()).map(own -> own.resolve(LOG));
+        return data.map(LocalFolders::in).orElse(new LocalFolders(besideSnapshots, Optional.empty()));
+    }
+
+    /**
+     * Refuses to start a job afresh although it may have something to resume from.
+     *
+     * @param ofProgram the folders that the job would have without the operator's settings
+     * @throws IllegalArgumentException with the remedy
+     */
+    public void check(String job, Optional<SnapshotLocation> location, LocalFolders ofProgram) {
+        if (log.isEmpty() || hasFiles(log.get())) {
+            return;
         }
-        return folders;
+        location.filter(it -> it.folder().isPresent()).ifPresent(it -> checkFirstStart(job, it.folder().orElseThrow(), it.ofJob(job).folder().orElseThrow(), log.get()));
+        ofProgram.log.filter(LocalFolders::hasFiles).ifPresent(former -> {
+            throw new IllegalArgumentException("job \"" + job + "\" would start afresh in " + log.get().getParent() + ", but has data in the program's folder " + former.getParent() + ". Leave out the setting that overrides it, or rename that folder to start afresh");
+        });
     }
 
     private static void checkFirstStart(String job, Path shared, Path own, Path log) {

@@ -1,6 +1,6 @@
 package dev.gyre.stream.node;
 
-import static org.mockito.ArgumentMatchers.contains;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.ArgumentMatchers.eq;
 import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
@@ -12,11 +12,14 @@ import dev.gyre.core.Event;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftGroups;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.node.MembershipAdminMessage.ChangeGroup;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.mockito.ArgumentCaptor;
 
 class MembershipAdminServiceTest {
     private final NodeContext<MembershipAdminMessage, Runnable> node = mock(RETURNS_DEEP_STUBS);
@@ -34,6 +37,9 @@ class MembershipAdminServiceTest {
 
         new MembershipAdminService(node, groups).step(new Event.Received<>(request), network);
 
-        verify(network).reply(eq(request), eq(ErrorCode.TEMPORARILY_UNAVAILABLE), contains("has not opened the group"));
+        var error = ArgumentCaptor.forClass(RpcError.class);
+        verify(network).reply(eq(request), error.capture());
+        assertThat(error.getValue().code()).isEqualTo(ErrorCode.TEMPORARILY_UNAVAILABLE);
+        assertThat(error.getValue().problem().code()).isEqualTo(JobProblem.JOB_STATE_UNKNOWN.id());
     }
 }
