@@ -205,7 +205,9 @@ class SettingFormsTest {
     void settingThatOnlyRaftCanRefuseEndsAReplicaWithOneLine() {
         flags.addAll(List.of("--node=n0", "--listen=localhost:0", "--raft-heartbeat=1s"));
 
-        assertThatThrownBy(() -> start(Kind.REPLICA)).hasMessageContaining("\nerror: --raft-heartbeat").hasMessageNotContaining("\tat ");
+        assertThatThrownBy(() -> start(Kind.REPLICA))
+                .hasMessageContaining("\nerror: --raft-heartbeat")
+                .hasMessageNotContaining("\tat ");
     }
 
     @Test

@@ -67,7 +67,11 @@ class LargeEntriesTest {
             var members = new Membership(List.of("n0"), List.of(), List.of("n1", "n2"));
             raft = RaftService.embed(
                     node,
-                    RaftOptions.of(CODEC).settings(settings).members(members).proposals(patient).inMemory(),
+                    RaftOptions.of(CODEC)
+                            .settings(settings)
+                            .members(members)
+                            .proposals(patient)
+                            .inMemory(),
                     event -> event);
         }
 

@@ -139,8 +139,8 @@ class FullReplicaTest {
                         }
                     })
                     .cause()
-                    .matches(cause -> cause instanceof RpcError error
-                            && error.problem().is(RaftProblem.STATE_QUOTA_EXCEEDED));
+                    .matches(cause ->
+                            cause instanceof RpcError error && error.problem().is(RaftProblem.STATE_QUOTA_EXCEEDED));
             size = replica.read(Texts::size).join();
             System.out.println("FILLED with " + size + " texts");
 

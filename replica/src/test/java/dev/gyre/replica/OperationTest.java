@@ -159,7 +159,8 @@ class OperationTest {
                     .join();
             cluster.stop("n0");
             var replica = cluster.start("n0", ReplicaSpec.of(Registry.class, () -> Registry.rejecting("bad")));
-            var status = NetCluster.await().until(() -> admin(cluster, "status"), text -> text.contains("[machine-halted]"));
+            var status =
+                    NetCluster.await().until(() -> admin(cluster, "status"), text -> text.contains("[machine-halted]"));
             var advice = Pattern.compile("raft-admin (refuse \\d+)").matcher(status);
             assertThat(advice.find()).as(status).isTrue();
 

@@ -453,7 +453,10 @@ public final class LocalJob implements JobHandle, AutoCloseable {
         var placed = overrides.place(job, settings);
         var folders = LocalFolders.of(job.name(), chosen.dataDir, placed.snapshotLocation());
         var own = settings.fields;
-        folders.check(job.name(), placed.snapshotLocation(), LocalFolders.of(job.name(), own.dataDir, own.snapshots.or(job::snapshotLocation)));
+        folders.check(
+                job.name(),
+                placed.snapshotLocation(),
+                LocalFolders.of(job.name(), own.dataDir, own.snapshots.or(job::snapshotLocation)));
         boolean canResume =
                 chosen.dataDir.isPresent() || placed.snapshotLocation().isPresent();
         var interval = chosen.snapshotInterval.or(

@@ -65,7 +65,9 @@ class FailingClusterJobTest {
                     .asString()
                     .contains(
                             JobProblem.JOB_FAILED.id(),
-                            "\"map\"", " 2 ", "\"three\"",
+                            "\"map\"",
+                            " 2 ",
+                            "\"three\"",
                             "NumberFormatException",
                             "resume the job");
             isCorrected.set(true);

@@ -104,8 +104,12 @@ class JobSettingsTest {
         run(withData);
         run(ONE.withSnapshots(folder));
 
-        assertThatIllegalArgumentException().isThrownBy(() -> run(withData, "--data-dir=" + other)).withMessageContaining(folder.toString());
-        assertThatIllegalArgumentException().isThrownBy(() -> run(ONE.withSnapshots(folder), "--job-snapshots=" + other)).withMessageContaining(folder.toString());
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> run(withData, "--data-dir=" + other))
+                .withMessageContaining(folder.toString());
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> run(ONE.withSnapshots(folder), "--job-snapshots=" + other))
+                .withMessageContaining(folder.toString());
         run(withData, "--job-snapshots=" + other);
         assertThat(output).as("a job with a data folder moves its snapshots").hasSize(6);
     }

@@ -93,7 +93,9 @@ class ReadingOnTest {
     }
 
     private static List<String> codes(LocalJob running) {
-        return running.fetchStatus().join().orThrow().findings().stream().map(Problem::code).toList();
+        return running.fetchStatus().join().orThrow().findings().stream()
+                .map(Problem::code)
+                .toList();
     }
 
     private interface Operation {
@@ -170,10 +172,12 @@ class ReadingOnTest {
             try (var running =
                     LocalJob.start(job.apply(run), LocalJob.Settings.workers(2).durableIn(folder))) {
                 running.await();
-                assertThat(codes(running)).isEqualTo(run == 1 ? List.of() : List.of(OperatorProblem.WINDOWS_REOPENED.id()));
+                assertThat(codes(running))
+                        .isEqualTo(run == 1 ? List.of() : List.of(OperatorProblem.WINDOWS_REOPENED.id()));
             }
         }
-        try (var withoutNewInput = LocalJob.start(job.apply(4), LocalJob.Settings.workers(2).durableIn(folder))) {
+        try (var withoutNewInput =
+                LocalJob.start(job.apply(4), LocalJob.Settings.workers(2).durableIn(folder))) {
             withoutNewInput.await();
             assertThat(codes(withoutNewInput)).isEmpty();
         }

@@ -85,7 +85,7 @@ class RefusedStartTest {
         assertThatThrownBy(() -> LocalJob.start(counting(run, 16, "numbers"), durable()))
                 .isInstanceOf(JobException.class)
                 .hasFieldOrPropertyWithValue("operator", "key groups")
-                .hasMessageContainingAll( " 8", " 16");
+                .hasMessageContainingAll(" 8", " 16");
         assertThatThrownBy(() -> LocalJob.start(counting(run, 8, "other"), durable()))
                 .isInstanceOfSatisfying(
                         JobException.class, e -> assertThat(e.operator()).isEqualTo("in"));
@@ -215,7 +215,8 @@ class RefusedStartTest {
             assertThat(running.savepoint(savepoint).join()).isInstanceOf(Answer.Done.class);
         }
         var next = Upgrade.secondRun().job("job", 8, program).startingFrom(savepoint);
-        assertThat(next.check(savepoint).toString()).contains("refuse   \"out\"", OperatorProblem.STATE_UNREADABLE.id(), "\"Receipt\"");
+        assertThat(next.check(savepoint).toString())
+                .contains("refuse   \"out\"", OperatorProblem.STATE_UNREADABLE.id(), "\"Receipt\"");
         assertThatThrownBy(() -> {
                     try (var running = LocalJob.start(next, LocalJob.Settings.workers(1))) {
                         running.await();

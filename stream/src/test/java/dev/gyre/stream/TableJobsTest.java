@@ -111,7 +111,8 @@ class TableJobsTest {
                         .with("it", Long::sum));
         assertThat(output).containsExactly("late 1");
         assertThat(lastNotices)
-                .filteredOn(found -> !found.is(OperatorProblem.WINDOWS_REOPENED)).singleElement()
+                .filteredOn(found -> !found.is(OperatorProblem.WINDOWS_REOPENED))
+                .singleElement()
                 .returns(OperatorProblem.LATE_RECORDS_DROPPED.id(), Problem::code)
                 .asString()
                 .contains("2 records");

@@ -92,17 +92,21 @@ class UncopyableStateTest {
     private static KeyedStream<Long, ?> sums(Kind kind, KeyedStream<Long, Long> numbers, Supplier<Sum> initial) {
         var adder = new Adder(initial);
         return switch (kind) {
-            case KEYED -> numbers.stateful("sum", (Long key, Long number, State<Sum> state, Output<Long> out) -> adder.add(number, state, out));
+            case KEYED ->
+                numbers.stateful(
+                        "sum",
+                        (Long key, Long number, State<Sum> state, Output<Long> out) -> adder.add(number, state, out));
             case TIMED -> numbers.stateful("sum", adder);
             case PROCESS -> numbers.process("sum", adder);
             case FOLD -> numbers.<Sum>foldFrom("sum", initial, Sum::add);
-            case WINDOW -> numbers.window(Windows.tumbling(Duration.ofMinutes(1)))
-                    .aggregate("sum", total(initial));
+            case WINDOW ->
+                numbers.window(Windows.tumbling(Duration.ofMinutes(1))).aggregate("sum", total(initial));
         };
     }
 
     /** Adds up the odd and the even numbers, and returns the codes of the job's findings. */
-    private static List<String> codes(Kind kind, boolean skips, Supplier<Sum> initial, Long... numbers) throws InterruptedException {
+    private static List<String> codes(Kind kind, boolean skips, Supplier<Sum> initial, Long... numbers)
+            throws InterruptedException {
         var source = new Shards();
         var results = new Semaphore(0);
         source.append("a", numbers);
@@ -112,11 +116,16 @@ class UncopyableStateTest {
                     .assignMillis(number -> 1_700_000_040_000L + number)
                     .inOrder()
                     .keyBy("parity", number -> number % 2);
-            sums(kind, skips ? keyed.onError() : keyed, initial).values().sink("out", Sinks.forEach(any -> results.release()));
+            sums(kind, skips ? keyed.onError() : keyed, initial)
+                    .values()
+                    .sink("out", Sinks.forEach(any -> results.release()));
         });
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
-            results.acquire(kind == Kind.WINDOW ? 1 : numbers.length + (List.of(numbers).contains(BAD) ? 0 : 1));
-            return running.fetchStatus().join().orThrow().findings().stream().map(Problem::code).toList();
+            results.acquire(
+                    kind == Kind.WINDOW ? 1 : numbers.length + (List.of(numbers).contains(BAD) ? 0 : 1));
+            return running.fetchStatus().join().orThrow().findings().stream()
+                    .map(Problem::code)
+                    .toList();
         }
     }
 
@@ -137,7 +146,8 @@ class UncopyableStateTest {
     void failedRecordIsReportedIfItsChangeCannotBeUndone(Kind kind) throws InterruptedException {
         var skipped = OperatorProblem.FAILED_RECORDS_SKIPPED.id();
 
-        assertThat(codes(kind, true, Sum::new, 2L, BAD)).containsExactlyInAnyOrder(skipped, OperatorProblem.STATE_NOT_ROLLED_BACK.id());
+        assertThat(codes(kind, true, Sum::new, 2L, BAD))
+                .containsExactlyInAnyOrder(skipped, OperatorProblem.STATE_NOT_ROLLED_BACK.id());
         assertThat(codes(kind, true, CloneableSum::new, 2L, BAD)).containsExactly(skipped);
     }
 
@@ -146,15 +156,17 @@ class UncopyableStateTest {
         var source = new Shards();
         source.append("a", 1L, 10L, 100L, 600_000L);
         var totals = new LinkedBlockingQueue<Long>();
-        var job = Job.named("sums", flow -> flow.source("in", source)
-                .assignMillis(number -> 1_700_000_040_000L + number)
-                .inOrder()
-                .keyBy("all", number -> 0)
-                .onError()
-                .window(Windows.sliding(Duration.ofMinutes(2), Duration.ofMinutes(1)))
-                .aggregate("sum", total(Sum::new))
-                .values()
-                .sink("out", Sinks.forEach(window -> totals.add(window.value()))));
+        var job = Job.named(
+                "sums",
+                flow -> flow.source("in", source)
+                        .assignMillis(number -> 1_700_000_040_000L + number)
+                        .inOrder()
+                        .keyBy("all", number -> 0)
+                        .onError()
+                        .window(Windows.sliding(Duration.ofMinutes(2), Duration.ofMinutes(1)))
+                        .aggregate("sum", total(Sum::new))
+                        .values()
+                        .sink("out", Sinks.forEach(window -> totals.add(window.value()))));
 
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
             assertThat(List.of(totals.take(), totals.take())).containsExactly(111L, 111L);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.net.NetClient;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobControl.JobStatusOk;
 import dev.gyre.testsupport.Effort;
@@ -176,7 +177,9 @@ class LargeStateTest {
     private Optional<JobStatusOk> findStatus(Predicate<JobStatusOk> condition) throws IOException {
         for (int node = 0; node < addresses.size(); node++) {
             var output = Files.readString(log(node));
-            if (!processes.get(node).isAlive() || output.contains("has failed") || output.contains("failing")) {
+            var troubles = List.of(JobProblem.WORKER_FAILED, JobProblem.JOB_FAILED, JobProblem.SNAPSHOTS_FAILING);
+            if (!processes.get(node).isAlive()
+                    || troubles.stream().map(JobProblem::id).anyMatch(output::contains)) {
                 throw new AssertionError("n" + node + " has failed:\n" + output);
             }
             if (call(node, new JobControl.JobStatus(), Duration.ofSeconds(2)).orElse(null) instanceof JobStatusOk status

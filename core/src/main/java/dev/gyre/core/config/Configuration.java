@@ -136,6 +136,7 @@ public final class Configuration {
      * @throws IllegalArgumentException for one that is almost certainly a mistake
      */
     public List<String> check() {
+        settings.forEach(this::refuseSecret);
         var ignored = new IgnoredSettings(settings.keySet(), ownFlags(), isNetwork, isEmbedded);
         var all = new ArrayList<>(warnings);
         all.addAll(ignored.checkVariables(environment.keySet()));
@@ -340,8 +341,13 @@ public final class Configuration {
                 serviceArguments.add(words.get(i++));
                 continue;
             }
-            if (flag.form() == Form.SWITCH && isNetwork && flag != Setting.PRINT_SETTINGS && argument.next().filter("false"::equalsIgnoreCase).isPresent()) {
-                throw new IllegalArgumentException(flag.flag() + " is a switch, which the word false after it does not turn off. Write " + flag.flag() + "=false, or leave it out" + IgnoredSettings.advice(flag.flag()));
+            if (flag.form() == Form.SWITCH
+                    && isNetwork
+                    && flag != Setting.PRINT_SETTINGS
+                    && argument.next().filter("false"::equalsIgnoreCase).isPresent()) {
+                throw new IllegalArgumentException(
+                        flag.flag() + " is a switch, which the word false after it does not turn off. Write "
+                                + flag.flag() + "=false, or leave it out" + IgnoredSettings.advice(flag.flag()));
             }
             var own = words.subList(i, i + argument.wordsAs(flag));
             i += own.size();
@@ -431,17 +437,17 @@ public final class Configuration {
             return given;
         }
         var path = Values.expandHome(given.value());
-        if (mayBeSecret(flag, path) && !new File(path).exists()) {
-            throw new IllegalArgumentException(given.origin() + " must be " + flag.form().description() + " on this machine. Its value is not shown, because it may hold a secret");
-        }
         if (isEmbedded) {
             return given.withValue(path); // the program may have chosen another path
         }
         if (flag == Setting.DATA_DIR) {
             var node = isNetwork ? get(Setting.NODE).map(Given::value).orElse("") : "";
             path = DataFolder.choose(path, given.literal(), node, warnings::add);
-            if (new File(path).getName().equals(node) && DataFolder.hasData(path, "") && !new File(path, node).exists()) {
-                warnings.add(given.origin() + " seems to be the subfolder of " + node + ", so the node starts empty in " + new File(path, node) + ". To use the files in " + path + ", name the folder above it");
+            if (new File(path).getName().equals(node)
+                    && DataFolder.hasData(path, "")
+                    && !new File(path, node).exists()) {
+                warnings.add(given.origin() + " seems to be the subfolder of " + node + ", so the node starts empty in "
+                        + new File(path, node) + ". To use the files in " + path + ", name the folder above it");
             }
         }
         if (File.separatorChar == '/' && path.matches("([A-Za-z]:|\\.{1,2}|\\\\)\\\\.*") && !new File(path).exists()) {
@@ -451,9 +457,16 @@ public final class Configuration {
         return given.withValue(path);
     }
 
-    /** Returns whether a value looks like a URL, or like the content of a key or token file instead of its path. */
-    private boolean mayBeSecret(Setting setting, String value) {
-        return setting.isForSecurity() ? CONTENT.matcher(value).find() : !isEmbedded && value.contains("://");
+    /** Refuses a URL, or the content of a key or token file, in place of a path, before any message can repeat it. */
+    private void refuseSecret(Setting setting, Given given) {
+        boolean mayBeSecret = setting.isForSecurity()
+                ? isNetwork && CONTENT.matcher(given.value()).find()
+                : setting == Setting.DATA_DIR && !isEmbedded && given.value().contains("://");
+        if (mayBeSecret && !new File(given.value()).exists()) {
+            throw new IllegalArgumentException(
+                    given.origin() + " must be " + setting.form().description()
+                            + " on this machine. Its value is not shown, because it may hold a secret");
+        }
     }
 
     private static Path path(String text) {

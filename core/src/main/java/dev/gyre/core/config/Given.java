@@ -38,7 +38,8 @@ public record Given(String value, String literal, Source source, String origin) 
             if (text != null && !(setting.isForService() && text.isBlank())) {
                 // The version is stored, and compared with those of the other nodes.
                 var value = setting == Setting.JOB_VERSION ? text : ConfigFile.unquote(text);
-                boolean countsSeconds = !name.equals(setting.variable()) && setting.form() == Form.DURATION && Form.COUNT.fits(value);
+                boolean countsSeconds =
+                        !name.equals(setting.variable()) && setting.form() == Form.DURATION && Form.COUNT.fits(value);
                 return Optional.of(new Given(countsSeconds ? value + "s" : value, text, Source.VARIABLE, name));
             }
         }

@@ -90,7 +90,9 @@ final class IgnoredSettings {
             boolean isUnknown = argument.isDashed()
                     && !own.contains(argument.name())
                     && Setting.ofFlag(argument.name()).isEmpty();
-            flagAtStartOf(argument).filter(flag -> isUnknown && flag.isForLocalJob() && !own.contains(flag.flag())).ifPresent(flag -> reportJoinedValue(flag, true));
+            flagAtStartOf(argument)
+                    .filter(flag -> isUnknown && flag.isForLocalJob() && !own.contains(flag.flag()))
+                    .ifPresent(flag -> reportJoinedValue(flag, true));
             for (var setting : Setting.all()) {
                 if (isUnknown
                         && setting.isForLocalJob()
@@ -135,7 +137,8 @@ final class IgnoredSettings {
     private void checkSpelling(Argument argument, List<String> arguments) {
         var joined = flagAtStartOf(argument);
         if (joined.isPresent()) {
-            joined.filter(flag -> !own.contains(flag.flag())).ifPresent(flag -> reportJoinedValue(flag, isUnsetAndCritical(flag)));
+            joined.filter(flag -> !own.contains(flag.flag()))
+                    .ifPresent(flag -> reportJoinedValue(flag, isUnsetAndCritical(flag)));
             return;
         }
         if (isNetwork
@@ -189,7 +192,9 @@ final class IgnoredSettings {
         Setting.all()
                 .forEach(setting ->
                         setting.variables().forEach(name -> known.put(name.substring(PREFIX.length()), setting)));
-        Setting.all().stream().filter(setting -> setting.reader() == Reader.RAFT).forEach(setting -> known.put(setting.shortKey(), setting));
+        Setting.all().stream()
+                .filter(setting -> setting.reader() == Reader.RAFT)
+                .forEach(setting -> known.put(setting.shortKey(), setting));
         var misspelt = new ArrayList<String>();
         for (var name : new TreeSet<>(names)) {
             if (!name.regionMatches(true, 0, PREFIX, 0, PREFIX.length())) {

@@ -97,8 +97,7 @@ final class ExactlyOnceCheckerTest {
     @Test
     void totalThatNoAddsExplainIsInvented() {
         var result = check(history().ok(0, 0, 10, new Add(100), ADDED).ok(0, 60, 70, FINAL, new Value(101)));
-        assertThat(result.sentence())
-                .contains(" 101 ", " 100 ", "(invented-value)");
+        assertThat(result.sentence()).contains(" 101 ", " 100 ", "(invented-value)");
     }
 
     @Test

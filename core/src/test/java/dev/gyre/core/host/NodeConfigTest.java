@@ -182,13 +182,17 @@ class NodeConfigTest {
         "GYRE_DATA_DIR, s3://user:SECRET@bucket/prefix"
     })
     void secretInPlaceOfAPathIsRefusedAndNotRepeated(String variable, String value) {
-        assertThatThrownBy(() -> NodeConfig.read(words(SERVER), Map.of(variable, value))).hasMessageContaining(variable).hasMessageNotContaining("SECRET");
+        assertThatThrownBy(() ->
+                        NodeConfig.read(words(SERVER), Map.of(variable, value)).check())
+                .hasMessageContaining(variable)
+                .hasMessageNotContaining("SECRET");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"--insecure", "--join"})
     void switchThatIsFollowedByFalseIsNotTurnedOn(String flag) {
-        assertThatThrownBy(() -> NodeConfig.read(words(SERVER + " " + flag + " false"), Map.of())).hasMessageContaining(flag + "=false");
+        assertThatThrownBy(() -> NodeConfig.read(words(SERVER + " " + flag + " false"), Map.of()))
+                .hasMessageContaining(flag + "=false");
     }
 
     @Test
@@ -199,7 +203,10 @@ class NodeConfigTest {
 
         Files.writeString(own.resolve("raft.log"), "entries");
 
-        assertThat(NodeConfig.read(line, Map.of()).check()).singleElement().asString().contains(own.resolve("n0").toString());
+        assertThat(NodeConfig.read(line, Map.of()).check())
+                .singleElement()
+                .asString()
+                .contains(own.resolve("n0").toString());
     }
 
     @ParameterizedTest

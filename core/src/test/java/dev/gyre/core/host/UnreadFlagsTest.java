@@ -61,7 +61,10 @@ class UnreadFlagsTest {
             return IDLE.create(node);
         };
 
-        assertThat(warnings(reader, "--election-timeout 2s --quota 1MB")).singleElement().asString().contains("--raft-election-timeout");
+        assertThat(warnings(reader, "--election-timeout 2s --quota 1MB"))
+                .singleElement()
+                .asString()
+                .contains("--raft-election-timeout");
     }
 
     /** Nothing is exposed, and the flag may be the service's own. */

@@ -16,7 +16,8 @@ final class LockTest {
     void lockHasOneHolderWhoAloneGivesItBack() {
         assertThat(lock.serve(new Msg.Acquire(1))).isEqualTo(new Msg.AcquireOk());
         assertThatThrownBy(() -> lock.serve(new Msg.Acquire(2))).hasMessageContaining("taken");
-        assertThatThrownBy(() -> lock.serve(new Msg.Release(2))).hasFieldOrPropertyWithValue("code", ErrorCode.PRECONDITION_FAILED);
+        assertThatThrownBy(() -> lock.serve(new Msg.Release(2)))
+                .hasFieldOrPropertyWithValue("code", ErrorCode.PRECONDITION_FAILED);
         assertThat(lock.holder()).containsExactly(1L);
         assertThat(lock.serve(new Msg.Release(1))).isEqualTo(new Msg.ReleaseOk());
         assertThat(lock.serve(new Msg.Acquire(2))).isEqualTo(new Msg.AcquireOk());

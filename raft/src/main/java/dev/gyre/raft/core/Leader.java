@@ -177,9 +177,7 @@ final class Leader<E> extends Role<E> {
 
     @Override
     Answer changeMembership(Membership target) {
-        return transfer.isInProgress()
-                ? new Answer.Overloaded(HANDING_OVER)
-                : change.begin(target);
+        return transfer.isInProgress() ? new Answer.Overloaded(HANDING_OVER) : change.begin(target);
     }
 
     @Override

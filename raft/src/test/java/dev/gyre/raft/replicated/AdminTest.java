@@ -534,7 +534,12 @@ class AdminTest {
     void idleUploadIsDropped() {
         run(calm(), operator -> {
             operator.begin("n1", BACKUP);
-            operator.status("n1", status -> assertThat(status.problems()).singleElement().asString().contains(" " + BACKUP.length + " "));
+            operator.status(
+                    "n1",
+                    status -> assertThat(status.problems())
+                            .singleElement()
+                            .asString()
+                            .contains(" " + BACKUP.length + " "));
             operator.pause(Duration.ofSeconds(62));
             NODES.forEach(node -> operator.status(
                     node, status -> assertThat(status.problems()).isEmpty()));

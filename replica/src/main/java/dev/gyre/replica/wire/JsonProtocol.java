@@ -98,7 +98,8 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
             case Answer.Applied(long index, var reply) ->
                 new Outcome.Ok<>(new ReplicaProtocol.Applied(index, embed(reply, replies)));
             case Answer.Refused(int code, var text) -> new Outcome.Ok<>(new ReplicaProtocol.Refused(code, text));
-            case Answer.Rejected(int code, var text) -> Outcome.of(new RpcError(new ErrorCode(code), ProblemTag.read(text)));
+            case Answer.Rejected(int code, var text) ->
+                Outcome.of(new RpcError(new ErrorCode(code), ProblemTag.read(text)));
             case Answer.Postponed postponed -> new Outcome.Ok<>(new ReplicaProtocol.SessionFull());
             case Answer.Expired() -> new Outcome.Ok<>(new ReplicaProtocol.SessionExpired());
         };
@@ -168,7 +169,8 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
                         answers.addAll(Collections.nCopies(counts.get(i), new Answer.Postponed(true)));
                     case Outcome.Failed<Wire>(var error) ->
                         answers.addAll(Collections.nCopies(
-                                counts.get(i), new Answer.Rejected(error.code().value(), ProblemTag.write(error, Integer.MAX_VALUE))));
+                                counts.get(i),
+                                new Answer.Rejected(error.code().value(), ProblemTag.write(error, Integer.MAX_VALUE))));
                     case Outcome.Unknown<Wire> unknown -> {
                         return Promise.of(unknown);
                     }

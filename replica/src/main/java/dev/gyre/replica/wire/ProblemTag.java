@@ -32,6 +32,8 @@ final class ProblemTag {
     /** Separates a text from its tag. A text without one is unclassified. */
     static Problem read(String refusal) {
         var tag = TAG.matcher(refusal);
-        return tag.find() ? new Problem(tag.group(1), refusal.substring(0, tag.start())) : Problem.unclassified(refusal);
+        return tag.find()
+                ? new Problem(tag.group(1), refusal.substring(0, tag.start()))
+                : Problem.unclassified(refusal);
     }
 }

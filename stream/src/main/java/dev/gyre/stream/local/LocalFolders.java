@@ -37,9 +37,13 @@ public record LocalFolders(Optional<Path> log, Optional<Path> snapshots) {
         if (log.isEmpty() || hasFiles(log.get())) {
             return;
         }
-        location.filter(it -> it.folder().isPresent()).ifPresent(it -> checkFirstStart(job, it.folder().orElseThrow(), it.ofJob(job).folder().orElseThrow(), log.get()));
+        location.filter(it -> it.folder().isPresent())
+                .ifPresent(it -> checkFirstStart(
+                        job, it.folder().orElseThrow(), it.ofJob(job).folder().orElseThrow(), log.get()));
         ofProgram.log.filter(LocalFolders::hasFiles).ifPresent(former -> {
-            throw new IllegalArgumentException("job \"" + job + "\" would start afresh in " + log.get().getParent() + ", but has data in the program's folder " + former.getParent() + ". Leave out the setting that overrides it, or rename that folder to start afresh");
+            throw new IllegalArgumentException("job \"" + job + "\" would start afresh in "
+                    + log.get().getParent() + ", but has data in the program's folder " + former.getParent()
+                    + ". Leave out the setting that overrides it, or rename that folder to start afresh");
         });
     }
 

@@ -77,7 +77,11 @@ final class FailureEscalator {
                         node,
                         JobProblem.JOB_FAILED.problem(String.valueOf(reason.getMessage())),
                         failure),
-                () -> log.error("{}: generation {} has failed", node, reports.generation(), failure));
+                () -> log.error(
+                        "{}: {}",
+                        node,
+                        JobProblem.WORKER_FAILED.problem("generation " + reports.generation() + " has failed"),
+                        failure));
         settings.watcher().failed(failure);
         var reason = permanent.map(Throwable::getMessage).orElseGet(() -> String.valueOf(failure));
         var code = permanent.isPresent() ? JobProblem.JOB_FAILED : JobProblem.WORKER_FAILED;

@@ -120,7 +120,8 @@ public final class FailedRecordSkipper extends Operator implements NoticeSource 
 
     @Override
     public List<Notice> notices() {
-        return Stream.concat(failures.notices().stream(), rollbackNotice.stream()).toList();
+        return Stream.concat(failures.notices().stream(), rollbackNotice.stream())
+                .toList();
     }
 
     @Override

@@ -29,12 +29,14 @@ public final class GuardedFunctions {
 
     /** Wraps a keyed function, whose state changes and output take effect only if it returns normally. */
     public static KeyedFunction<?, ?, ?, ?> keyed(KeyedFunction<?, ?, ?, ?> function) {
-        return new GuardedKeyed((KeyedFunction<Object, Object, Object, Object>) function, new StateCopier(Types.builtIn()));
+        return new GuardedKeyed(
+                (KeyedFunction<Object, Object, Object, Object>) function, new StateCopier(Types.builtIn()));
     }
 
     /** Wraps a function with a timer. A firing timer has no record to skip, so its exceptions still restart the job. */
     public static TimedFunction<?, ?, ?, ?> timed(TimedFunction<?, ?, ?, ?> function) {
-        return new GuardedTimed((TimedFunction<Object, Object, Object, Object>) function, new StateCopier(Types.builtIn()));
+        return new GuardedTimed(
+                (TimedFunction<Object, Object, Object, Object>) function, new StateCopier(Types.builtIn()));
     }
 
     /**

@@ -64,15 +64,22 @@ public final class StateCopier {
 
     /** Returns a notice if one mutable object has been handed out as a default more than once. */
     public Optional<Notice> defaultNotice() {
-        return Optional.ofNullable(sharedDefault).map(type -> new Notice(0, OperatorProblem.DEFAULT_STATE_SHARED.problem(
-                "gives all keys the same " + type.getTypeName() + " as the default of their state, because it cannot be"
-                        + " copied. If it is modified in place, create one for each call, or " + ADVICE)));
+        return Optional.ofNullable(sharedDefault)
+                .map(type -> new Notice(
+                        0,
+                        OperatorProblem.DEFAULT_STATE_SHARED.problem("gives all keys the same " + type.getTypeName()
+                                + " as the default of their state, because it cannot be"
+                                + " copied. If it is modified in place, create one for each call, or " + ADVICE)));
     }
 
     /** Returns the notice that is due for a failed call, if some state could not be copied. */
     public Optional<Notice> rollbackNotice() {
-        return Optional.ofNullable(uncopiedState).map(type -> new Notice(0, OperatorProblem.STATE_NOT_ROLLED_BACK.problem(
-                "cannot undo what a failed record has changed in a " + type.getTypeName() + " of its state, because"
-                        + " that cannot be copied. If it is modified in place, " + ADVICE)));
+        return Optional.ofNullable(uncopiedState)
+                .map(type -> new Notice(
+                        0,
+                        OperatorProblem.STATE_NOT_ROLLED_BACK.problem(
+                                "cannot undo what a failed record has changed in a " + type.getTypeName()
+                                        + " of its state, because"
+                                        + " that cannot be copied. If it is modified in place, " + ADVICE)));
     }
 }

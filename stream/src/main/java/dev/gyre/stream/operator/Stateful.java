@@ -14,7 +14,8 @@ import java.util.Optional;
  * The operator for {@code KeyedStream.stateful} without timers. It serves as the function's {@link State} and
  * {@link Output} itself, so that nothing is allocated per record.
  */
-public final class Stateful extends KeyedStateOperator<SlotTable> implements State<Object>, Output<Object>, NoticeSource {
+public final class Stateful extends KeyedStateOperator<SlotTable>
+        implements State<Object>, Output<Object>, NoticeSource {
     private static final SlotTable NONE = HeapBackend.INSTANCE.newTable();
 
     private final StateBackend backend;

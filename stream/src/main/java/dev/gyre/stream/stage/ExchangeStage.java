@@ -147,10 +147,12 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     /** Adds a notice for each window operator, if records have followed the end of the input. */
     void reopenedWindows(List<OperatorNotice> notices) {
         if (isReopened && recordsIn > 0) {
-            var notice = new NoticeSource.Notice(0, OperatorProblem.WINDOWS_REOPENED.problem(
-                    "fired its open windows when the input ended, and the job has read more since: a window with both"
-                            + " old and new records has a second result, which covers only the new ones. Combine the"
-                            + " results, use a trigger, or let the source follow its input"));
+            var notice = new NoticeSource.Notice(
+                    0,
+                    OperatorProblem.WINDOWS_REOPENED.problem(
+                            "fired its open windows when the input ended, and the job has read more since: a window with both"
+                                    + " old and new records has a second result, which covers only the new ones. Combine the"
+                                    + " results, use a trigger, or let the source follow its input"));
             chain.keyedOperators().stream()
                     .filter(KeyedStateOperator::discardsWindowsAtEnd)
                     .forEach(windows -> notices.add(new OperatorNotice(windows.name(), notice)));

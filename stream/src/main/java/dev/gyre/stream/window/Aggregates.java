@@ -32,7 +32,8 @@ public final class Aggregates {
         @Override
         @SuppressWarnings("unchecked") // binding keeps the class
         public Object withTypes(Types jobTypes) {
-            return new Guarded((Aggregate<Object, Object, Object>) Copying.bind(aggregate, jobTypes), new StateCopier(jobTypes));
+            return new Guarded(
+                    (Aggregate<Object, Object, Object>) Copying.bind(aggregate, jobTypes), new StateCopier(jobTypes));
         }
 
         @Override

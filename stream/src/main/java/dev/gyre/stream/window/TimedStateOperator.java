@@ -129,7 +129,8 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
 
     @Override
     public List<Notice> notices() {
-        return Stream.concat(super.notices().stream(), copier.defaultNotice().stream()).toList();
+        return Stream.concat(super.notices().stream(), copier.defaultNotice().stream())
+                .toList();
     }
 
     @Override

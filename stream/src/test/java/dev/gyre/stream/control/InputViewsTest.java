@@ -59,7 +59,8 @@ class InputViewsTest extends Coordinating {
         assertThat(state.phase()).isEqualTo(JobPhase.RUNNING);
 
         waitSeconds(90, 1, 2);
-        assertThat(state.stoppedBy()).contains(notices.getFirst());
+        assertThat(state.stoppedBy().map(JobProblem.INPUT_NOT_SHARED::problem).map(Object::toString))
+                .contains(notices.getFirst());
     }
 
     @Test

@@ -171,9 +171,7 @@ class BucketSinkTest {
             kit.snapshot();
         }
         try (var kit = SinkKit.of(sink)) {
-            assertThatThrownBy(kit::settle)
-                    .isInstanceOf(PermanentFailure.class)
-                    .hasMessageContaining("a/part-");
+            assertThatThrownBy(kit::settle).isInstanceOf(PermanentFailure.class).hasMessageContaining("a/part-");
         }
     }
 

@@ -250,7 +250,9 @@ class TransactionalFilesTest {
                         + " cannot be written: the disk is full; free some space, and let the job recover")
                 .extracting(e -> ((StorageException) e).kind())
                 .isEqualTo(StorageException.Kind.FULL);
-        assertThatThrownBy(kit::prepare).as("even if the record was skipped").hasFieldOrPropertyWithValue("kind", StorageException.Kind.FULL);
+        assertThatThrownBy(kit::prepare)
+                .as("even if the record was skipped")
+                .hasFieldOrPropertyWithValue("kind", StorageException.Kind.FULL);
         kit.crash();
         assertThat(output(folder)).containsExactly("a");
         assertThat(names()).hasSize(1);
@@ -280,7 +282,8 @@ class TransactionalFilesTest {
         };
         try (var writer = new AppendingWriter(fullOnce, folder.resolve("lines"))) {
             writer.write("buffered", 0);
-            assertThatThrownBy(() -> writer.write("x".repeat(100_000), 0)).hasFieldOrPropertyWithValue("kind", StorageException.Kind.FULL);
+            assertThatThrownBy(() -> writer.write("x".repeat(100_000), 0))
+                    .hasFieldOrPropertyWithValue("kind", StorageException.Kind.FULL);
             assertThatThrownBy(() -> writer.prepare(1)).hasFieldOrPropertyWithValue("kind", StorageException.Kind.FULL);
         }
     }

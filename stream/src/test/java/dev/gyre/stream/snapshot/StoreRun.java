@@ -194,28 +194,27 @@ final class StoreRun {
                     }
                     return Promise.of(outcome);
                 });
-        ask(client, node, SnapshotStore.Stored.class, put)
-                .whenDone(outcome -> {
-                    known.fate = switch (outcome) {
-                        case Outcome.Ok<SnapshotStore.Stored>(var stored) -> {
-                            assertThat(stored).isEqualTo(new SnapshotStore.Stored(name, size));
-                            yield Fate.THERE;
-                        }
-                        case Outcome.Failed<SnapshotStore.Stored>(var error) -> {
-                            assertThat(error.code()).as(error.text()).isNotEqualTo(SnapshotStore.DAMAGED);
-                            yield Fate.REFUSED;
-                        }
-                        case Outcome.Unknown<SnapshotStore.Stored>(var error) -> {
-                            known.abandonedBy = doubts.contains(error.problem()) ? hosts.get(node) : null;
-                            yield Fate.PERHAPS;
-                        }
-                    };
-                    // The other refusals with this error code are Raft's, which does not know the object.
-                    boolean isFull = outcome instanceof Outcome.Failed<?>(var error)
-                            && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)
-                            && error.text().contains(name);
-                    count("put " + (isFull ? "refused by the bound" : said(outcome)));
-                });
+        ask(client, node, SnapshotStore.Stored.class, put).whenDone(outcome -> {
+            known.fate = switch (outcome) {
+                case Outcome.Ok<SnapshotStore.Stored>(var stored) -> {
+                    assertThat(stored).isEqualTo(new SnapshotStore.Stored(name, size));
+                    yield Fate.THERE;
+                }
+                case Outcome.Failed<SnapshotStore.Stored>(var error) -> {
+                    assertThat(error.code()).as(error.text()).isNotEqualTo(SnapshotStore.DAMAGED);
+                    yield Fate.REFUSED;
+                }
+                case Outcome.Unknown<SnapshotStore.Stored>(var error) -> {
+                    known.abandonedBy = doubts.contains(error.problem()) ? hosts.get(node) : null;
+                    yield Fate.PERHAPS;
+                }
+            };
+            // The other refusals with this error code are Raft's, which does not know the object.
+            boolean isFull = outcome instanceof Outcome.Failed<?>(var error)
+                    && error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)
+                    && error.text().contains(name);
+            count("put " + (isFull ? "refused by the bound" : said(outcome)));
+        });
     }
 
     private static String said(Outcome<?> outcome) {

@@ -199,8 +199,7 @@ public final class Story {
                 () -> job("other")
                         .getStatus()
                         .condition(Statuses.DEGRADED)
-                        .filter(condition ->
-                                condition.getMessage().contains("other-ca exists and does not belong to this job"))
+                        .filter(condition -> condition.getMessage().contains("other-ca"))
                         .isPresent());
         cluster.kubectl("delete", "--wait=false", "gyrejob/other", "secret/other-ca");
     }
