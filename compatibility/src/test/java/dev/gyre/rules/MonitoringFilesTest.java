@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.gyre.core.Problem;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
 import dev.gyre.raft.RaftGroups;
@@ -13,6 +14,7 @@ import dev.gyre.stream.ClusterJob;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
@@ -59,6 +61,11 @@ class MonitoringFilesTest {
         @Override
         public List<String> partitions() {
             return List.of(AWKWARD);
+        }
+
+        @Override
+        public List<Problem> sourceFindings() {
+            return List.of(OperatorProblem.NO_INPUT_FILES.problem("gives the meter of problems a series"));
         }
 
         @Override
