@@ -179,9 +179,9 @@ class QuiescenceTest {
                 .faults(FaultPlan.NONE)
                 .chaos(Duration.ofSeconds(10))
                 .run(1, run -> {
-                    run.after(Duration.ofMillis(4_000), () -> problems.add(Problem.unclassified("full")));
+                    run.after(Duration.ofSeconds(4), () -> problems.add(Problem.unclassified("full")));
                     run.after(Duration.ofMillis(5_500), count);
-                    run.after(Duration.ofMillis(6_000), problems::clear);
+                    run.after(Duration.ofSeconds(6), problems::clear);
                     run.after(Duration.ofMillis(7_500), count);
                 });
         assertThat(counts).containsExactly(1, 1, 1, 0, 0, 0);

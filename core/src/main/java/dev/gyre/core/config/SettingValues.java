@@ -145,7 +145,7 @@ public final class SettingValues {
                     case PROGRAM -> "program";
                 })
                 .orElse(originUnlessGiven);
-        var text = setting.form() == Form.SECONDS && value instanceof Duration time && time.getNano() == 0
+        var text = setting.form() == Form.SECONDS && value instanceof Duration time && time.toNanosPart() == 0
                 ? Long.toString(time.toSeconds())
                 : Values.format(value);
         effective

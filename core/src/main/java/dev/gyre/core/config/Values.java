@@ -84,7 +84,7 @@ public final class Values {
             case Collection<?> items -> items.stream().map(String::valueOf).collect(Collectors.joining(","));
             case Enum<?> constant -> constant.name().toLowerCase(Locale.ROOT);
             case Duration duration when duration.isZero() -> "0";
-            case Duration duration when duration.getNano() != 0 -> duration.toMillis() + "ms";
+            case Duration duration when duration.toNanosPart() != 0 -> duration.toMillis() + "ms";
             case Duration duration when duration.toSecondsPart() != 0 -> duration.toSeconds() + "s";
             case Duration duration -> duration.toMinutes() + "m";
             default -> value.toString();

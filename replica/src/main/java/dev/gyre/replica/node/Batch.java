@@ -78,7 +78,7 @@ final class Batch<C> {
                     decoded[i] = command;
                     var logged = sent;
                     if (isNew && !request.isOrdered() && codecs.commandFields().isPresent()) {
-                        logged = encodeAgain(command);
+                        logged = encodeAgain(Objects.requireNonNull(command));
                         changed = changed == null ? new ArrayList<>(commands) : changed;
                         changed.set(i, logged);
                         decoded[i] = decode(logged.bytes(), true, codecs, supportedVersion); // as the others will

@@ -32,7 +32,7 @@ final class RestartableStageChain {
     private final List<Map.Entry<String, NoticeSource>> noticeSources = new ArrayList<>();
 
     /** The notices of the operators that have been replaced, by name and code. */
-    private TreeMap<String, OperatorNotice> earlierNotices = new TreeMap<>();
+    private Map<String, OperatorNotice> earlierNotices = new TreeMap<>();
 
     RestartableStageChain(Vertex root, int me, Assignment assignment, Operator end) {
         this.root = root;
@@ -52,7 +52,7 @@ final class RestartableStageChain {
         return OperatorNotice.findings(List.copyOf(notices().values()));
     }
 
-    private TreeMap<String, OperatorNotice> notices() {
+    private Map<String, OperatorNotice> notices() {
         var all = new TreeMap<>(earlierNotices);
         for (var source : noticeSources) {
             var own = new ArrayList<>(source.getValue().notices());
