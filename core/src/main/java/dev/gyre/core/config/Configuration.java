@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * same name as one of its own. Most of this class decides whose flag a word is; see {@link Scope} and {@link OwnFlags}.
  */
 public final class Configuration {
-    /** What the settings are for. */
+    /** The kind of program that is being configured. */
     public enum Kind {
         /** A process that is a node, on the network if it has an address and otherwise on its standard streams. */
         NODE,

@@ -28,7 +28,7 @@ final class IgnoredSettings {
 
     private static final String PREFIX = "GYRE_";
 
-    /** What other programs call {@code --auth-tokens}. */
+    /** The names that other programs use for {@code --auth-tokens}. */
     private static final Pattern AUTHENTICATION = Pattern.compile("--(auth|tokens|(auth|tokens?)-file)");
 
     private final Set<Setting> given;

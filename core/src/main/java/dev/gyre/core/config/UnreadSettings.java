@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class UnreadSettings {
     private static final Logger log = LoggerFactory.getLogger(UnreadSettings.class);
 
-    /** What has become of the settings of the host. */
+    /** The way in which the host's own settings are read. */
     enum Host {
         /** The host has taken them, and has reported its {@link IgnoredSettings}. */
         CONFIGURED,

@@ -90,7 +90,7 @@ public sealed interface Deployment permits LocalDeployment, ClusterDeployment {
     /** Reports to the host whether this node is ready. */
     void updateReadiness(WorkerProgress worker);
 
-    /** Has {@code drain} run before this node shuts down, if other nodes can outlive it. */
+    /** Registers {@code drain} to run before this node shuts down, if other nodes can outlive it. */
     void drainAtShutdown(RaftGroups<?> groups, Farewell drain);
 
     /** Returns what to do about a request that names an unknown node. */

@@ -52,7 +52,7 @@ public final class OperatorNotices {
         log();
     }
 
-    /** Keeps only the counts of records, because the worker has been closed while the job goes on. */
+    /** Keeps only the counts of records, because the worker has been closed while the job continues. */
     public void keepCounts() {
         update(latest.stream().filter(entry -> entry.notice().count() > 0).toList());
     }
