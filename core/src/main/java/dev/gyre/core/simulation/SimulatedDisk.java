@@ -48,6 +48,7 @@ final class SimulatedDisk {
     private boolean isFull;
     private boolean isFailing;
     private boolean isHung;
+    private boolean hasFolderSyncFailed;
     /** The watch of the incarnation that has mounted this disk. */
     private Optional<Watch> watch = Optional.empty();
 
@@ -130,8 +131,39 @@ final class SimulatedDisk {
         }
     }
 
+    /** Returns whether a file or the folder has changes that no sync has covered. */
+    boolean hasUnsyncedChanges() {
+        for (var file : visible.values()) {
+            if (file.hasUnsyncedChanges()) {
+                return true;
+            }
+        }
+        return !unsynced.isEmpty();
+    }
+
+    /**
+     * Simulates the end of the process on a machine that keeps running. Each sync in progress may take effect. Other
+     * changes stay visible and unsynced, because a host syncs nothing in a folder that it opens.
+     *
+     * <p>As on Linux, data whose sync has failed stays visible too, and becomes durable only if it is written again. A
+     * failed sync of the folder aborts the journal, so the file system is mounted again and loses its cache.
+     */
+    void killProcess() {
+        for (var sync : pendingSyncs) {
+            sync.due.cancel();
+            if (!isHung && random.nextBoolean()) {
+                sync.effect.run();
+            }
+        }
+        pendingSyncs.clear();
+        if (hasFolderSyncFailed) {
+            crash();
+        }
+    }
+
     /** Simulates a power loss. */
     void crash() {
+        hasFolderSyncFailed = false;
         var fate = SimulatedFileContents.Fate.draw(random);
         int kept = switch (fate) {
             case KEEP -> unsynced.size();
@@ -194,7 +226,10 @@ final class SimulatedDisk {
         @Override
         public Promise<Synced> sync() {
             LongConsumer done = mark -> settleNames(mark, () -> true);
-            LongConsumer failed = mark -> settleNames(mark, random::nextBoolean);
+            LongConsumer failed = mark -> {
+                hasFolderSyncFailed = true;
+                settleNames(mark, random::nextBoolean);
+            };
             return SimulatedDisk.this.sync("the folder", namesSettled + unsynced.size(), done, failed, incarnation);
         }
     }
@@ -245,7 +280,7 @@ final class SimulatedDisk {
      */
     <T> Promise<T> work(String name, SimulatedFileContents file, Supplier<Outcome<T>> work, Incarnation incarnation) {
         var promise = new Promise<T>();
-        begin(() -> incarnation.run(() -> {
+        begin(() -> {}, () -> incarnation.run(() -> {
             var done = work.get();
             observer.accept("worked on: " + name);
             sync(name, file, incarnation).whenDone(synced -> promise.complete(synced.flatMap(durable -> done)));
@@ -256,17 +291,19 @@ final class SimulatedDisk {
     private Promise<Storage.Synced> sync(
             String what, long mark, LongConsumer done, LongConsumer failed, Incarnation incarnation) {
         var promise = new Promise<Storage.Synced>();
-        begin(() -> {
+        Runnable effect = () -> {
+            (isFailing ? failed : done).accept(mark);
+            observer.accept((isFailing ? "sync failed: " : "synced: ") + what);
+        };
+        begin(effect, () -> {
             boolean fails = isFailing;
-            (fails ? failed : done).accept(mark);
-            observer.accept((fails ? "sync failed: " : "synced: ") + what);
             incarnation.run(() -> promise.complete(fails ? failure(what) : new Outcome.Ok<>(new Storage.Synced())));
         });
         return promise;
     }
 
-    private void begin(Runnable end) {
-        var sync = new Sync(end);
+    private void begin(Runnable effect, Runnable end) {
+        var sync = new Sync(effect, end);
         pendingSyncs.add(sync);
         sample(false);
         sync.schedule();
@@ -276,12 +313,14 @@ final class SimulatedDisk {
         watch.ifPresent(syncs -> syncs.sample(!pendingSyncs.isEmpty(), hasProgressed));
     }
 
-    /** A sync in progress. */
+    /** A sync in progress, which has an effect on the disk and then reports its end to the node. */
     private final class Sync {
+        private final Runnable effect;
         private final Runnable end;
         private Timeline.Handle due = timeline.at(0, () -> {});
 
-        Sync(Runnable end) {
+        Sync(Runnable effect, Runnable end) {
+            this.effect = effect;
             this.end = end;
         }
 
@@ -293,6 +332,7 @@ final class SimulatedDisk {
             due = timeline.after((long) (SYNC.sampleNanos(random) * slowdown), () -> {
                 pendingSyncs.remove(this);
                 sample(true);
+                effect.run();
                 end.run();
             });
         }

@@ -48,6 +48,10 @@ final class SimulatedFileContents {
         unsynced.add(new Change.Truncate(size));
     }
 
+    boolean hasUnsyncedChanges() {
+        return !unsynced.isEmpty();
+    }
+
     /** Returns a mark for {@link #settle} that covers all changes so far. */
     long mark() {
         return settled + unsynced.size();

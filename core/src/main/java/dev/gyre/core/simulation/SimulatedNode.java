@@ -21,6 +21,7 @@ import dev.gyre.core.loop.NodeLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -73,6 +74,12 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         /** Called when the node has crashed because of a {@link StorageException}. */
         default void stopped(String node, StorageException failure) {}
 
+        /**
+         * Called after each step of the node, including its start and a step that stopped it. A step handles one
+         * message, one completion or the timers that are due, and then the signals that this has caused.
+         */
+        default void stepped(SimulatedNode<?, ?> node) {}
+
         /** Called with a short description of each event on the node's disk, such as a completed sync. */
         default void disk(String node, String what) {}
 
@@ -90,6 +97,24 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         /** Returns whether the node should take snapshots early and often. */
         default boolean wantsEarlySnapshots() {
             return false;
+        }
+    }
+
+    /** The event that a step handles. */
+    private enum Cause {
+        START("started"),
+        MESSAGE("handled"),
+        ARRIVAL("noticed an arriving message"),
+        TIMER("a timer fired"),
+        SYNC("a sync completed"),
+        WORK("background work completed"),
+        TRIGGER("a trigger fired"),
+        ADMINISTRATION("handled a request of the operator");
+
+        private final String description;
+
+        Cause(String description) {
+            this.description = description;
         }
     }
 
@@ -111,7 +136,13 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
     private final SimulatedDisk disk;
     private final FaultPointSwitch faultPoints;
+    private final StepTime time;
     private SkewedClock clock;
+    private Cause lastCause = Cause.START;
+    private @Nullable Letter lastDelivery;
+    private boolean isMachineOn;
+    private boolean keepsCacheWhenStopped;
+    private int wipes;
     private long wallClockOffsetNanos;
     private boolean restartsClock;
     private @Nullable WireFormat wireFormat;
@@ -130,7 +161,8 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         this.watcher = parts.watcher;
         this.timeline = timeline;
         this.outlet = outlet;
-        this.clock = new SkewedClock(timeline);
+        this.time = new StepTime(timeline, streams, identity.id);
+        this.clock = new SkewedClock(time);
         this.faultPoints = new FaultPointSwitch(streams, identity.id);
         this.disk = new SimulatedDisk(
                 identity.id, timeline, streams.fork("disk " + identity.id), what -> watcher.disk(identity.id, what));
@@ -169,16 +201,41 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             var started = new Incarnation(streams.fork("node " + identity.id + " life " + incarnations), incarnations);
             incarnations++;
             incarnation = started;
-            started.advance(() -> started.loop.start(types, factory));
+            isMachineOn = true;
+            started.step(Cause.START, null, started::startService);
         }
     }
 
-    /** Stops the node as a power loss would. Unsynced writes may be kept, lost or torn. */
+    /**
+     * Stops the node as a power loss would. Unsynced writes may be kept, lost or torn, including those of a process
+     * that was killed earlier.
+     */
     public void crash() {
+        endIncarnation();
+        if (isMachineOn) {
+            isMachineOn = false;
+            disk.crash();
+        }
+    }
+
+    /**
+     * Ends the node's process while its machine keeps running. Unsynced changes stay readable, but a later
+     * {@link #crash} may lose them until they are synced. A sync in progress may or may not take effect.
+     */
+    public void killProcess() {
+        endIncarnation();
+        disk.killProcess();
+    }
+
+    /** Makes a {@link StorageException} end the node as {@link #killProcess} does, instead of as a power loss. */
+    public void keepCacheWhenStopped() {
+        keepsCacheWhenStopped = true;
+    }
+
+    private void endIncarnation() {
         if (incarnation != null) {
             incarnation.end();
             incarnation = null;
-            disk.crash();
         }
         isPaused = false;
         waiting.clear();
@@ -209,12 +266,50 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     void wipe(Identity next) {
         crash();
         disk.wipe();
+        wipes++;
         identity = next;
     }
 
     /** Sets how many signals the node may handle in one step before it fails as a livelock. */
     void limitSignals(int signals) {
         signalBudget = signals;
+    }
+
+    /** Returns the node's id. */
+    public String id() {
+        return identity.id;
+    }
+
+    /** Returns the object that the service's factory returned, or an empty result if the node is down. */
+    public Optional<Object> service() {
+        return incarnation == null ? Optional.empty() : incarnation.service;
+    }
+
+    /** Returns how often the node has been started. */
+    public int incarnation() {
+        return incarnations;
+    }
+
+    /** Returns how often the node's disk has been emptied. */
+    int wipes() {
+        return wipes;
+    }
+
+    /** Returns the message of the current or latest step, if that step handled one. */
+    public Optional<Letter> lastDelivery() {
+        return Optional.ofNullable(lastDelivery);
+    }
+
+    /** Describes the current or latest step, such as "handled vote from n1" or "a timer fired". */
+    public String describeStep() {
+        return lastDelivery == null
+                ? lastCause.description
+                : lastCause.description + " " + lastDelivery.type() + " from " + lastDelivery.src();
+    }
+
+    /** Returns whether the node's files or their names have changes that no completed sync has covered. */
+    public boolean hasUnsyncedWrites() {
+        return disk.hasUnsyncedChanges();
     }
 
     Identity identity() {
@@ -226,7 +321,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         var current = incarnation;
         if (current != null && !isPaused) {
             var administration = current.administration();
-            current.run(() -> request.accept(administration));
+            current.perform(Cause.ADMINISTRATION, () -> request.accept(administration));
         }
     }
 
@@ -250,12 +345,47 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     /** Resumes the node, which first handles the queued events and then fires the overdue timers. */
     public void resume() {
         isPaused = false;
-        while (!waiting.isEmpty() && !isPaused) {
+        catchUp();
+    }
+
+    /** Returns whether the node is suspended. */
+    public boolean isPaused() {
+        return isPaused;
+    }
+
+    /** Returns whether the node is in a slow step, so that its state is already that of a later time. */
+    boolean isBusy() {
+        return incarnation != null && incarnation.isBusy;
+    }
+
+    private boolean canStep() {
+        return !isPaused && !isBusy();
+    }
+
+    private void catchUp() {
+        while (!waiting.isEmpty() && canStep()) {
             waiting.remove().run();
         }
-        if (incarnation != null) {
-            incarnation.advance(incarnation.loop::runDueTimers);
+        fireTimers();
+    }
+
+    private void fireTimers() {
+        if (incarnation != null && canStep()) {
+            incarnation.fireTimers();
         }
+    }
+
+    /**
+     * Makes steps take up to {@code max}, though most stay far shorter. The node's clocks advance during a step, its
+     * messages leave later, and other events wait. Zero makes steps instantaneous again.
+     *
+     * @throws IllegalArgumentException if {@code max} is negative
+     */
+    public void slowSteps(Duration max) {
+        if (max.isNegative()) {
+            throw new IllegalArgumentException("the duration of a step must not be negative, but was " + max);
+        }
+        time.setMaxNanos(max.toNanos());
     }
 
     /** Multiplies the duration of syncs by {@code factor}. A factor of 1 restores the normal speed. */
@@ -306,9 +436,17 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
      */
     public void skew(Duration jump, double rate) {
         clock = clock.changed(jump, rate);
-        if (incarnation != null && !isPaused) {
-            incarnation.advance(incarnation.loop::runDueTimers);
-        }
+        fireTimers();
+    }
+
+    /**
+     * Moves both clocks of the node forward without changing their rate, even if the node is down or paused.
+     *
+     * @throws IllegalArgumentException if {@code jump} is negative
+     */
+    public void jumpClock(Duration jump) {
+        clock = clock.jumped(jump);
+        fireTimers();
     }
 
     /** Sets the difference between the node's time of day and the one that follows from its monotonic clock. */
@@ -358,7 +496,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     public void arriving(String src) {
         var current = incarnation;
         if (current != null && !isPaused) {
-            current.run(() -> current.loop.arriving(src));
+            current.perform(Cause.ARRIVAL, () -> current.loop.arriving(src));
         }
     }
 
@@ -368,10 +506,10 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         if (current == null) {
             return;
         }
-        if (isPaused) {
-            waiting.add(() -> receive(letter));
+        if (canStep()) {
+            current.step(Cause.MESSAGE, letter, current.deliver);
         } else {
-            current.advance(() -> current.loop.receive(letter.toMessage()));
+            waiting.add(() -> receive(letter));
         }
     }
 
@@ -479,6 +617,10 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         private final NodeLoop loop;
         private final Runnable runDueTimers;
+        private final Runnable deliver;
+        private final Runnable wakeUp = this::fireTimers;
+        private Optional<Object> service = Optional.empty();
+        private boolean isBusy;
         private Timeline.Handle wake = timeline.at(0, () -> {});
         private final Hooks hooks = new Hooks();
         private final Storage storage = disk.mount(this, hooks.health.watchDisk(identity.id));
@@ -493,23 +635,65 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             this.random = random;
             this.firstMessageId = 1 + number * IDS_PER_INCARNATION;
             this.loop = new NodeLoop(this, identity.id, identity.nodeIds, identity.arguments);
-            Runnable timers = loop::runDueTimers;
-            this.runDueTimers = () -> advance(timers);
+            this.runDueTimers = loop::runDueTimers;
+            this.deliver = () -> loop.receive(Objects.requireNonNull(lastDelivery).toMessage());
             wake.cancel();
         }
 
-        /** Runs {@code step} on the event loop, and then schedules a wake-up for the loop's next timer. */
-        void advance(Runnable step) {
-            isOwnThread.set(true);
-            signalsInStep = 0;
-            execute(step);
-            if (!isOver) {
-                wake.cancel();
-                long deadline = loop.nextDeadlineNanos();
-                if (deadline != Long.MAX_VALUE) {
-                    wake = timeline.at(clock.whenItShows(originNanos + deadline), runDueTimers);
-                }
+        void startService() {
+            loop.<M, S>start(types, context -> {
+                var created = factory.create(context);
+                service = Optional.ofNullable(created);
+                return created;
+            });
+        }
+
+        void fireTimers() {
+            if (loop.nextDeadlineNanos() <= nowNanos()) {
+                step(Cause.TIMER, null, runDueTimers);
+            } else {
+                scheduleWakeUp();
             }
+        }
+
+        /** Runs {@code code} on the event loop, and then waits for the end of the step or for the next timer. */
+        void step(Cause cause, @Nullable Letter delivery, Runnable code) {
+            isOwnThread.set(true);
+            lastCause = cause;
+            lastDelivery = delivery;
+            signalsInStep = 0;
+            time.beginStep();
+            execute(code);
+            time.endStep();
+            if (time.leadNanos() > 0) {
+                isBusy = true;
+                wake.cancel();
+                after(0, () -> {
+                    isBusy = false;
+                    catchUp();
+                });
+            } else if (!isOver) {
+                scheduleWakeUp();
+            }
+            watcher.stepped(SimulatedNode.this);
+        }
+
+        /** Replaces the wake-up even if its time is the same, so that it follows the other events of that instant. */
+        private void scheduleWakeUp() {
+            wake.cancel();
+            long deadline = loop.nextDeadlineNanos();
+            if (deadline != Long.MAX_VALUE) {
+                wake = timeline.at(clock.whenItShows(originNanos + deadline), wakeUp);
+            }
+        }
+
+        /** Schedules an action from the time that the node has reached. The end of this incarnation prevents it. */
+        private void after(long delayNanos, Runnable action) {
+            timeline.after(time.leadNanos() + delayNanos, () -> {
+                if (!isOver) {
+                    action.run();
+                }
+            });
         }
 
         /** Runs code of the service, and crashes the node if that throws something that would end its process. */
@@ -519,7 +703,11 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             try {
                 code.run();
             } catch (StorageException e) {
-                crash();
+                if (keepsCacheWhenStopped) {
+                    killProcess();
+                } else {
+                    crash();
+                }
                 watcher.stopped(identity.id, e);
             } catch (Error | InvariantViolation e) {
                 crash();
@@ -536,10 +724,14 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public void run(Runnable action) {
-            if (isPaused) {
-                waiting.add(() -> advance(() -> loop.perform(action)));
+            perform(Cause.SYNC, action);
+        }
+
+        void perform(Cause cause, Runnable action) {
+            if (canStep()) {
+                step(cause, null, () -> loop.perform(action));
             } else {
-                advance(() -> loop.perform(action));
+                waiting.add(() -> perform(cause, action));
             }
         }
 
@@ -577,22 +769,14 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
          */
         private <T> Promise<T> begin(Callable<T> work, RandomGenerator chance) {
             var promise = new Promise<T>();
-            afterWorkDelay(
-                    chance,
+            after(
+                    WORK.sampleNanos(chance),
                     () -> execute(() -> {
                         boolean isLost = chance.nextDouble() < workLoss;
                         var outcome = isLost ? lost(work, chance) : Outcome.attempt(work);
-                        afterWorkDelay(chance, () -> run(() -> promise.complete(outcome)));
+                        after(WORK.sampleNanos(chance), () -> perform(Cause.WORK, () -> promise.complete(outcome)));
                     }));
             return promise;
-        }
-
-        private void afterWorkDelay(RandomGenerator chance, Runnable action) {
-            timeline.after(WORK.sampleNanos(chance), () -> {
-                if (!isOver) {
-                    action.run();
-                }
-            });
         }
 
         /** Returns an unknown outcome, after running the work with a probability of one half. */
@@ -619,21 +803,19 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public long nowNanos() {
+            time.elapse();
             return clock.nowNanos() - originNanos;
         }
 
         @Override
         public long wallClockNanos() {
+            time.elapse();
             return SkewedClock.START_OF_RUN_NANOS + clock.nowNanos() + wallClockOffsetNanos;
         }
 
         @Override
         public void performLater(Runnable action) {
-            timeline.after(0, () -> {
-                if (!isOver) {
-                    run(action);
-                }
-            });
+            after(0, () -> perform(Cause.TRIGGER, action));
         }
 
         @Override
@@ -650,8 +832,23 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         public <P> void send(String dest, OptionalLong msgId, OptionalLong inReplyTo, P payload, PayloadTypes<P> sent) {
             var letter = new Letter(identity.id, dest, sent.of(payload).name(), msgId, inReplyTo, payload);
             var wire = wireFormat;
-            outlet.accept(
-                    wire == null || SimulatedNetwork.isClient(dest) ? letter : wire.transmit(letter, payload, sent));
+            var leaving =
+                    wire == null || SimulatedNetwork.isClient(dest) ? letter : wire.transmit(letter, payload, sent);
+            time.elapse();
+            if (time.leadNanos() == 0) {
+                outlet.accept(leaving);
+            } else {
+                var copy = leaving.copy();
+                after(0, () -> sendLate(copy));
+            }
+        }
+
+        private void sendLate(Letter letter) {
+            try {
+                outlet.accept(letter);
+            } catch (IllegalArgumentException refused) {
+                failed(refused);
+            }
         }
 
         @Override

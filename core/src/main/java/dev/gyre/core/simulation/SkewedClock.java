@@ -10,18 +10,18 @@ final class SkewedClock {
     /** The time of day at which every simulation begins, 2025-01-01T00:00:00Z, in nanoseconds since 1970. */
     static final long START_OF_RUN_NANOS = 1_735_689_600_000_000_000L;
 
-    private final Timeline timeline;
+    private final StepTime time;
     private final long sinceNanos;
     private final long shownNanos;
     private final double rate;
 
-    SkewedClock(Timeline timeline) {
-        this(timeline, 0, 1);
+    SkewedClock(StepTime time) {
+        this(time, 0, 1);
     }
 
-    private SkewedClock(Timeline timeline, long shownNanos, double rate) {
-        this.timeline = timeline;
-        this.sinceNanos = timeline.nowNanos();
+    private SkewedClock(StepTime time, long shownNanos, double rate) {
+        this.time = time;
+        this.sinceNanos = time.nowNanos();
         this.shownNanos = rate == 1 && shownNanos == 0 ? sinceNanos : shownNanos;
         this.rate = rate;
     }
@@ -32,11 +32,15 @@ final class SkewedClock {
                     "a clock's jump must not be negative and its rate must be positive, but they were " + jump + " and "
                             + newRate);
         }
-        return new SkewedClock(timeline, nowNanos() + jump.toNanos(), newRate);
+        return new SkewedClock(time, nowNanos() + jump.toNanos(), newRate);
+    }
+
+    SkewedClock jumped(Duration jump) {
+        return changed(jump, rate);
     }
 
     long nowNanos() {
-        return shownNanos + scaled(timeline.nowNanos() - sinceNanos, rate);
+        return shownNanos + scaled(time.nowNanos() - sinceNanos, rate);
     }
 
     /** Returns the time on the timeline at which this clock reads at least {@code nanos}. */
