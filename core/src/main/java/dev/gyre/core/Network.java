@@ -39,8 +39,8 @@ public interface Network<M> {
 
     /**
      * Returns the sender of the request that the node is serving. That is the message of the current step or, in a
-     * callback of {@link #rpc}, {@link NodeContext#background} or {@link NodeContext#guarded}, the message during which
-     * that call was made. The result is empty while the node handles a signal or a timer.
+     * callback of a {@link Promise}, the request that registered the callback. The result is empty while the node
+     * handles a signal or a timer.
      *
      * <p>Only the node that received a request knows its sender. A replicated state machine that needs the name must
      * put it into the entry that it proposes.
@@ -115,9 +115,8 @@ public interface Network<M> {
      *       ({@link ErrorCode#TIMEOUT}). A reply that arrives after the timeout is dropped.
      * </ul>
      *
-     * <p>Callbacks of the promise run on behalf of the request that was being handled when this method was called. If
-     * one throws, that request is answered as if {@link Service#step} had thrown. Calling {@link Outcome#orThrow} in a
-     * callback therefore passes an error on to the client.
+     * <p>If a callback throws, the request that registered it is answered as if {@link Service#step} had thrown.
+     * Calling {@link Outcome#orThrow} in a callback therefore passes an error on to the client.
      *
      * @param dest the id of the node to call
      * @param timeout how long to wait for the reply

@@ -64,9 +64,8 @@ public interface NodeContext<M, S> {
     EventSender<S> vitalSignals();
 
     /**
-     * Returns a promise that completes with the outcome of {@code promise} and runs its callbacks on behalf of the
-     * request that is being handled now. If a callback throws, that request is answered as if {@link Service#step} had
-     * thrown.
+     * Returns a promise that completes with the outcome of {@code promise}, and shields the code that completes it from
+     * bugs in the callbacks. The host reports such an exception, and {@link Promise#complete} does not throw it.
      *
      * <p>The promises of {@link Network#rpc}, {@link #background} and {@link #storage} already behave this way. Use
      * this method for promises that you create yourself, for example in an embedded service that returns them to the

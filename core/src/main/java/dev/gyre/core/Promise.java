@@ -1,7 +1,7 @@
 package dev.gyre.core;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,16 +20,31 @@ import org.jspecify.annotations.Nullable;
  * they were registered, which keeps a node deterministic. Unlike a {@code CompletableFuture}, a promise is not
  * thread-safe and has no method that waits. Use it only on the node's thread.
  *
- * <p>A promise does not catch exceptions. If a callback throws, the exception propagates to the caller of
- * {@link #complete}, the remaining callbacks do not run, and promises derived through that callback are never
- * completed. For the promises that a node returns, the host catches the exception and {@linkplain NodeContext#guarded
- * answers the current request} with it.
+ * <h2>Exceptions in callbacks</h2>
+ *
+ * <p>Requests may share a promise. Each callback runs on behalf of the request that the node was serving when the
+ * callback was registered, if there was one. If it throws, the result depends on the exception:
+ *
+ * <ul>
+ *   <li>An {@link RpcError} in {@link #whenDone} answers that request. In {@link #then} or {@link #map} it becomes the
+ *       outcome of the derived promise, and answers the request only if the request has no callback further down the
+ *       chain that receives it. The other callbacks still run.
+ *   <li>An {@link InvariantViolation}, a {@link StorageException} or an {@link Error} such as a failed assertion
+ *       propagates immediately and stops the node. No further callback runs.
+ *   <li>Any other exception is a bug, which no callback can hide: it is treated as if {@link Service#step} had thrown
+ *       it. A derived promise completes with {@link ErrorCode#CRASH}, and the other callbacks still run.
+ * </ul>
+ *
+ * <p>Outside a node, such as in the scenario of a simulation, there is no request to answer. The exception is thrown
+ * instead by the method that ran the callback.
  *
  * @param <T> the type of a successful result
  */
 public final class Promise<T> {
-    private final List<Consumer<? super Outcome<T>>> callbacks = new ArrayList<>(1);
+    private @Nullable Callback<T> first;
+    private @Nullable Callback<T> last;
     private @Nullable Outcome<T> outcome;
+    private @Nullable Thrown thrown;
 
     /** Creates a promise that is not yet completed. */
     public Promise() {}
@@ -77,11 +92,18 @@ public final class Promise<T> {
         if (outcome == null) {
             throw new IllegalStateException("the promise has not been completed yet; use whenDone to get its outcome");
         }
+        if (thrown != null) {
+            thrown.receivedIn(Scope.CURRENT.get());
+        }
         return outcome;
     }
 
     /**
      * Completes this promise and runs its callbacks on the calling thread.
+     *
+     * <p>If a callback has a bug, this method throws its exception after the other callbacks have run, so that a
+     * {@linkplain NodeContext#vitalSignals vital signal} still stops the node. It does not if both the caller and the
+     * callback serve clients, or if the callback was registered through {@link NodeContext#guarded}.
      *
      * @throws IllegalStateException if the promise has already been completed
      */
@@ -91,41 +113,233 @@ public final class Promise<T> {
                     + outcome.getClass().getSimpleName());
         }
         outcome = result;
-        for (var action : callbacks) {
-            action.accept(result);
+        var callback = first;
+        first = null;
+        last = null;
+        Throwable failure = null;
+        for (; callback != null; callback = callback.next) {
+            if (thrown != null) {
+                thrown.receivedIn(callback.scope);
+            }
+            try {
+                callback.run(result);
+            } catch (InvariantViolation | StorageException fatal) {
+                throw fatal;
+            } catch (Exception | StackOverflowError e) { // Kotlin, Scala and Lombok throw checked ones, too
+                failure = failure == null ? e : combine(failure, e);
+            }
         }
-        callbacks.clear();
+        if (failure != null) {
+            throw unchecked(failure);
+        }
+        if (thrown != null) {
+            thrown.requireHandler();
+        }
     }
 
     /**
      * Registers a callback that receives the outcome. If the promise is already completed, the callback runs before
-     * this method returns.
+     * this method returns, and its exception propagates to the caller.
      */
     public void whenDone(Consumer<? super Outcome<T>> action) {
         if (outcome != null) {
-            action.accept(outcome);
-        } else {
-            callbacks.add(action);
+            action.accept(outcome());
+            return;
         }
+        var callback = new Callback<T>(action);
+        if (last == null) {
+            first = callback;
+        } else {
+            last.next = callback;
+        }
+        last = callback;
     }
 
     /**
      * Returns a promise of the result of applying {@code mapper} to this promise's value. An error is passed on
-     * unchanged.
+     * unchanged. If {@code mapper} throws, the returned promise completes with the error.
      */
     public <U> Promise<U> map(Function<? super T, ? extends U> mapper) {
         var mapped = new Promise<U>();
-        whenDone(result -> mapped.complete(result.map(mapper)));
+        whenDone(result -> {
+            Outcome<U> value;
+            try {
+                value = result.map(mapper);
+            } catch (Exception | StackOverflowError e) {
+                mapped.fail(e);
+                return;
+            }
+            mapped.inherit(thrown, value);
+            mapped.complete(value);
+        });
         return mapped;
     }
 
     /**
      * Chains another asynchronous operation. When this promise completes, successfully or not, {@code next} is called
-     * with its outcome. The returned promise completes with the outcome of the promise that {@code next} returns.
+     * with its outcome. The returned promise completes with the outcome of the promise that {@code next} returns, or
+     * with the error that it throws. Call {@link Outcome#orThrow} in {@code next} to continue only after a success.
      */
     public <U> Promise<U> then(Function<? super Outcome<T>, Promise<U>> next) {
         var following = new Promise<U>();
-        whenDone(result -> next.apply(result).whenDone(following::complete));
+        whenDone(result -> {
+            Promise<U> inner;
+            try {
+                inner = Objects.requireNonNull(next.apply(result), "the function given to then returned null");
+            } catch (Exception | StackOverflowError e) {
+                following.fail(e);
+                return;
+            }
+            following.follow(inner, thrown);
+        });
         return following;
+    }
+
+    private void follow(Promise<T> inner, @Nullable Thrown earlier) {
+        inner.whenDone(result -> {
+            inherit(earlier, result);
+            inherit(inner.thrown, result);
+            complete(result);
+        });
+    }
+
+    /** Completes a derived promise whose function has thrown, and rethrows everything but an error reply. */
+    private void fail(Throwable failure) {
+        switch (failure) {
+            case InvariantViolation fatal -> throw fatal;
+            case StorageException fatal -> throw fatal;
+            case RpcError error -> {
+                thrown = new Thrown(error);
+                complete(Outcome.of(error));
+            }
+            default -> {
+                // The message may quote one client's request, and other clients may share this promise.
+                var text = "a callback threw " + failure.getClass().getName();
+                try {
+                    complete(Outcome.of(new RpcError(ErrorCode.CRASH, text)));
+                } catch (InvariantViolation | StorageException | AssertionError fatal) {
+                    fatal.addSuppressed(failure);
+                    throw fatal;
+                } catch (Exception | StackOverflowError e) {
+                    throw unchecked(combine(failure, e));
+                }
+                throw unchecked(failure);
+            }
+        }
+    }
+
+    /** Notes that a thrown error still needs a handler if {@code result} merely passes it on. */
+    private void inherit(@Nullable Thrown earlier, Outcome<T> result) {
+        if (earlier != null && result.equals(Outcome.of(earlier.error))) {
+            thrown = new Thrown(earlier.error);
+        }
+    }
+
+    /** Returns the exception to throw for two, with the other one suppressed. A bug goes before an error reply. */
+    private static Throwable combine(Throwable earlier, Throwable later) {
+        if (earlier instanceof RpcError && !(later instanceof RpcError)) {
+            return combine(later, earlier);
+        }
+        if (!earlier.equals(later)) {
+            earlier.addSuppressed(later);
+        }
+        return earlier;
+    }
+
+    @SuppressWarnings("unchecked") // rethrows a checked exception that a callback has thrown without declaring it
+    private static <E extends Throwable> RuntimeException unchecked(Throwable failure) throws E {
+        throw (E) failure;
+    }
+
+    /** A callback with the scope that registered it, as an element of a linked list. */
+    private static final class Callback<T> {
+        final @Nullable Scope scope = Scope.CURRENT.get();
+        final Consumer<? super Outcome<T>> action;
+
+        @Nullable Callback<T> next;
+
+        Callback(Consumer<? super Outcome<T>> action) {
+            this.action = action;
+        }
+
+        void run(Outcome<T> result) {
+            if (scope == null) {
+                action.accept(result);
+            } else {
+                scope.resume(Scope.CURRENT.get(), action, result);
+            }
+        }
+    }
+
+    /** An error that a function has thrown. Unlike other outcomes, it is reported unless its scope receives it. */
+    private static final class Thrown {
+        final RpcError error;
+        private final @Nullable Scope scope = Scope.CURRENT.get();
+        private boolean isHandled;
+
+        Thrown(RpcError error) {
+            this.error = error;
+        }
+
+        void receivedIn(@Nullable Scope receiver) {
+            isHandled |= scope == null || receiver == null || scope.equals(receiver);
+        }
+
+        void requireHandler() {
+            if (scope == null) {
+                throwIfUnhandled();
+            } else if (!isHandled) {
+                scope.afterEvent(this::throwIfUnhandled); // the rest of the chain may not be registered yet
+            }
+        }
+
+        private void throwIfUnhandled() {
+            if (!isHandled) {
+                throw error;
+            }
+        }
+    }
+
+    /**
+     * The request on whose behalf code runs. It is kept per thread, because a promise that a service creates has no
+     * reference to its node.
+     *
+     * @hidden
+     */
+    @Internal
+    public abstract static class Scope {
+        private static final ThreadLocal<@Nullable Scope> CURRENT = new ThreadLocal<>();
+
+        /** Creates a scope. */
+        protected Scope() {}
+
+        /** Sets the scope of the calling thread, and returns the previous one, which the caller must restore. */
+        protected static @Nullable Scope swap(@Nullable Scope scope) {
+            var previous = CURRENT.get();
+            CURRENT.set(scope);
+            return previous;
+        }
+
+        /** Returns a promise with the outcome of {@code source}, which is completed within {@link #guard}. */
+        public final <T> Promise<T> relay(Promise<T> source) {
+            if (source.isDone()) {
+                return source;
+            }
+            var relayed = new Promise<T>();
+            source.whenDone(result -> {
+                relayed.inherit(source.thrown, result);
+                guard(relayed::complete, result);
+            });
+            return relayed;
+        }
+
+        /** Runs an action in this scope and reports its exception. Only fatal exceptions propagate. */
+        public abstract <T> void guard(Consumer<? super T> action, T argument);
+
+        /** Runs a callback of this scope, whose promise is being completed in the scope {@code completer}. */
+        protected abstract <T> void resume(@Nullable Scope completer, Consumer<? super T> callback, T outcome);
+
+        /** Runs an action within {@link #guard} after the current event. */
+        protected abstract void afterEvent(Runnable action);
     }
 }

@@ -39,6 +39,39 @@ class PromiseTest {
     }
 
     @Test
+    void outsideANodeAnErrorIsThrownUnlessTheChainReceivesIt() {
+        var handled = new Promise<Integer>();
+        List<Object> seen = new ArrayList<>();
+        handled.then(outcome -> Promise.of(new Outcome.Ok<>(outcome.orThrow()))).whenDone(seen::add);
+        handled.complete(Outcome.of(aborted));
+        assertThat(seen).containsExactly(Outcome.of(aborted));
+
+        var unhandled = new Promise<Integer>();
+        unhandled.then(outcome -> Promise.of(new Outcome.Ok<>(outcome.orThrow()))).map(n -> n);
+        assertThatThrownBy(() -> unhandled.complete(Outcome.of(aborted))).isSameAs(aborted);
+    }
+
+    @Test
+    void outsideANodeABugIsThrownAfterAllCallbacksEvenBehindAnError() {
+        var promise = new Promise<Integer>();
+        List<Object> seen = new ArrayList<>();
+        promise.whenDone(outcome -> {
+            throw aborted;
+        });
+        promise.map(n -> 1 / n).whenDone(Outcome::orThrow);
+        promise.whenDone(seen::add);
+        assertThatThrownBy(() -> promise.complete(new Outcome.Ok<>(0))).isInstanceOf(ArithmeticException.class);
+        assertThat(seen).hasSize(1);
+    }
+
+    @Test
+    void failedAssertionIsNotHiddenByALaterCallback() {
+        var promise = new Promise<Integer>();
+        promise.map(n -> assertThat(n).isPositive()).whenDone(outcome -> {});
+        assertThatThrownBy(() -> promise.complete(new Outcome.Ok<>(0))).isInstanceOf(AssertionError.class);
+    }
+
+    @Test
     void allIsKnownWhenTheLastIsAndKeepsTheOrder() {
         var first = new Promise<Integer>();
         var second = new Promise<Integer>();

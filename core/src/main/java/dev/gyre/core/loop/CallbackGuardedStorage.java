@@ -9,10 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The host's storage as a service sees it. Its promises are guarded: if a callback throws, the request that started the
- * operation is answered with the error.
- */
+/** The host's storage as a service sees it. Its promises are guarded, so that no callback can disturb the host. */
 record CallbackGuardedStorage(NodeLoop node, Storage host) implements Storage {
     @Override
     public List<String> list() {

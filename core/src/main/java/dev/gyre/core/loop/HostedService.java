@@ -71,11 +71,11 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
     }
 
     void receive(Message<M> message, Principal sender) {
-        node.guard(message, sender, step, new Event.Received<>(message));
+        node.scopes.open(message, sender).guard(step, new Event.Received<M, S>(message));
     }
 
     void deliver(Event<M, S> event) {
-        node.guard(null, null, step, event);
+        node.scopes.none.guard(step, event);
     }
 
     private void step(Event<M, S> event) {
@@ -169,7 +169,7 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
     public EventSender<S> vitalSignals() {
         return signal -> {
             node.requireOwnThread("vitalSignals().send");
-            node.signal(() -> node.guard(null, null, stepVital, signal));
+            node.signal(() -> node.scopes.none.guard(stepVital, signal));
         };
     }
 

@@ -44,7 +44,7 @@ final class HostedServiceNetwork<M> implements Network<M>, Gate {
     @Override
     public Optional<Principal> principal() {
         node.requireOwnThread("principal()");
-        return Optional.ofNullable(node.currentSender());
+        return Optional.ofNullable(node.scopes.sender());
     }
 
     @Override

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +64,7 @@ public final class NodeLoop {
     final String nodeId;
     final List<String> nodeIds;
     final List<String> arguments;
+    final RequestScopes scopes;
     final TimerQueue timers;
     final PendingCalls calls;
     final MemberDirectory members;
@@ -74,8 +74,6 @@ public final class NodeLoop {
     private final Map<String, Route> routes = new LinkedHashMap<>();
     private final ArrayDeque<Runnable> signals = new ArrayDeque<>();
     private final Runnable signalDelivery = this::deliverSignals;
-    private @Nullable Message<?> current;
-    private @Nullable Principal currentSender;
     private final List<Farewell> farewells = new ArrayList<>();
     private int openFarewells;
     private int backgroundTasks;
@@ -94,7 +92,8 @@ public final class NodeLoop {
 
     NodeLoop(HostPort port, String nodeId, List<String> nodeIds, List<String> arguments, Logger log) {
         this.port = port;
-        this.members = new MemberDirectory(port, this::current);
+        this.scopes = new RequestScopes(nodeId, this::reportError, this::reportBug, signals::add);
+        this.members = new MemberDirectory(port, scopes::request);
         this.nodeId = nodeId;
         this.nodeIds = List.copyOf(nodeIds);
         this.arguments = new ServiceArguments(arguments);
@@ -112,7 +111,7 @@ public final class NodeLoop {
     public <M, S> void start(PayloadTypes<M> types, ServiceFactory<M, S> factory) {
         var endpoint = new HostedService<M, S>(this, types);
         addRoutes(types, endpoint);
-        endpoint.start(factory.create(endpoint));
+        scopes.none.run(context -> context.start(factory.create(context)), endpoint);
         isStarted = true;
         deliverSignals();
     }
@@ -181,7 +180,7 @@ public final class NodeLoop {
             var required = route.hasComputedRole() ? service.roleOf(payload) : route.declared();
             refusal = required == null ? null : access.checkRequest(sender, incoming.type(), route, required, payload);
         } catch (Exception | StackOverflowError e) { // from the service's role function or a custom authorizer
-            fail(message, e);
+            scopes.open(message, sender).fail(e);
             return;
         }
         if (refusal == null) {
@@ -242,7 +241,7 @@ public final class NodeLoop {
                     .max(Duration::compareTo)
                     .ifPresent(timeout -> timers.after(timeout, () -> openFarewells = 0));
             for (var farewell : farewells) {
-                guard(null, null, () -> farewell.begin(isReceiving).whenDone(outcome -> openFarewells--));
+                scopes.none.guard(each -> each.begin(isReceiving).whenDone(outcome -> openFarewells--), farewell);
             }
             deliverSignals();
         }
@@ -272,7 +271,7 @@ public final class NodeLoop {
 
     /** Runs an action from the host as a separate event, such as the completion of a sync. */
     public void perform(Runnable action) {
-        guard(null, null, action);
+        scopes.none.guard(Runnable::run, action);
         deliverSignals();
     }
 
@@ -296,61 +295,22 @@ public final class NodeLoop {
         }
     }
 
-    /** Returns the request that the node is serving, if any. */
-    @Nullable Message<?> current() {
-        return current;
-    }
-
-    /** Returns the sender of the request that the node is serving, if any. */
-    @Nullable Principal currentSender() {
-        return currentSender;
-    }
-
-    /** Runs a step or a callback on behalf of a request, if there is one, and answers it with what is thrown. */
-    void guard(@Nullable Message<?> request, @Nullable Principal sender, Runnable action) {
-        guard(request, sender, Runnable::run, action);
-    }
-
-    /** Guards an action that takes an argument, which avoids allocating a lambda for each event. */
-    <T> void guard(@Nullable Message<?> request, @Nullable Principal sender, Consumer<T> action, T argument) {
-        var outer = current;
-        var outerSender = currentSender;
-        current = request;
-        currentSender = sender;
-        try {
-            action.accept(argument);
-        } catch (Exception | StackOverflowError e) { // Kotlin, Scala and Lombok throw checked ones, too
-            fail(request, e);
-        } finally {
-            current = outer;
-            currentSender = outerSender;
+    private void reportError(@Nullable Message<?> request, RpcError error) {
+        if (request == null) {
+            exceptionLog.logUnanswered(error);
+        } else {
+            answer(request.request(), error);
         }
     }
 
-    private void fail(@Nullable Message<?> request, Throwable failure) {
-        switch (failure) {
-            case InvariantViolation fatal -> throw fatal;
-            case StorageException fatal -> throw fatal;
-            case RpcError error when request != null -> answer(request.request(), error);
-            case RpcError error -> exceptionLog.logUnanswered(error);
-            default -> {
-                exceptionLog.log(request, failure);
-                port.failed(failure);
-                if (request != null) {
-                    var text = nodeId + " failed: " + LogText.truncate(failure.toString());
-                    sendError(request.src(), request.body().msgId(), new RpcError(ErrorCode.CRASH, text));
-                }
-            }
-        }
+    private void reportBug(@Nullable Message<?> request, Throwable failure) {
+        exceptionLog.log(request, failure);
+        port.failed(failure);
     }
 
-    /** Returns a promise with the outcome of another, whose callbacks run on behalf of the current request. */
+    /** Returns a promise with the outcome of another, whose callbacks cannot disturb the code that completes it. */
     <T> Promise<T> guarded(Promise<T> promise) {
-        var request = current;
-        var sender = currentSender;
-        var guarded = new Promise<T>();
-        promise.whenDone(outcome -> guard(request, sender, () -> guarded.complete(outcome)));
-        return guarded;
+        return scopes.host.relay(promise);
     }
 
     <T> Promise<T> background(Callable<T> work) {
@@ -362,7 +322,8 @@ public final class NodeLoop {
                             nodeId + " already has " + MAX_WORKS + " unfinished background tasks"))));
         }
         backgroundTasks++;
-        var promise = port.background(work, current == null ? null : current.payload());
+        var request = scopes.request();
+        var promise = port.background(work, request == null ? null : request.payload());
         promise.whenDone(outcome -> backgroundTasks--);
         return guarded(promise);
     }

@@ -2,7 +2,6 @@ package dev.gyre.core.loop;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.IdCounter;
-import dev.gyre.core.Message;
 import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Principal;
@@ -18,7 +17,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
-import org.jspecify.annotations.Nullable;
 
 /** The calls of a node that are waiting for replies. Each call ends with its reply or its timeout. */
 final class PendingCalls {
@@ -51,7 +49,7 @@ final class PendingCalls {
             return Promise.of(Outcome.of(new RpcError(ErrorCode.MALFORMED_REQUEST, String.valueOf(e.getMessage()))));
         }
         var timer = node.timers.after(timeout, () -> expire(id, timeout));
-        var call = new Call<>(dest, types, node.current(), node.currentSender(), timer, new Promise<M>());
+        var call = new Call<>(dest, types, timer, new Promise<M>());
         waiting.put(id, call);
         return call.promise;
     }
@@ -98,20 +96,8 @@ final class PendingCalls {
     }
 
     private <M> void finish(Call<M> call, Outcome<M> outcome) {
-        node.guard(call.request, call.sender, () -> call.promise.complete(outcome));
+        node.scopes.host.guard(call.promise::complete, outcome);
     }
 
-    /**
-     * A pending call.
-     *
-     * @param request the request being handled when the call was made, which is answered if a callback throws
-     * @param sender the sender of that request
-     */
-    private record Call<M>(
-            String dest,
-            PayloadTypes<M> types,
-            @Nullable Message<?> request,
-            @Nullable Principal sender,
-            Timer timer,
-            Promise<M> promise) {}
+    private record Call<M>(String dest, PayloadTypes<M> types, Timer timer, Promise<M> promise) {}
 }

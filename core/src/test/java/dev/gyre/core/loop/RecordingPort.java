@@ -21,6 +21,7 @@ final class RecordingPort implements HostPort {
 
     final List<Sent> sent = new ArrayList<>();
     final List<Runnable> later = new ArrayList<>();
+    final List<Throwable> failures = new ArrayList<>();
     private final RandomGenerator random = new SplittableRandom(1);
     private final Storage storage = new MemoryStorage();
     private long nowNanos;
@@ -36,6 +37,11 @@ final class RecordingPort implements HostPort {
         var taken = List.copyOf(sent);
         sent.clear();
         return taken;
+    }
+
+    @Override
+    public void failed(Throwable failure) {
+        failures.add(failure);
     }
 
     @Override
