@@ -32,6 +32,7 @@ module dev.gyre.core {
     exports dev.gyre.core.link;
     exports dev.gyre.core.security;
     exports dev.gyre.core.simulation;
+    exports dev.gyre.core.storage;
     exports dev.gyre.core.codec to
             dev.gyre.formats,
             dev.gyre.net,
@@ -75,6 +76,8 @@ module dev.gyre.core {
     opens dev.gyre.core.codec to
             com.fasterxml.jackson.databind;
     opens dev.gyre.core.json to
+            com.fasterxml.jackson.databind;
+    opens dev.gyre.core.kv to
             com.fasterxml.jackson.databind;
     opens dev.gyre.core.link to
             com.fasterxml.jackson.databind;

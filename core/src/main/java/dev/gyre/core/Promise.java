@@ -1,10 +1,12 @@
 package dev.gyre.core;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,6 +78,60 @@ public final class Promise<T> {
             });
         }
         return outcomes;
+    }
+
+    /**
+     * Returns a promise of the first {@code needed} successful results, as {@link #quorum(int, List, Predicate)} does if
+     * every result counts.
+     *
+     * @since 0.4.0
+     */
+    public static <T> Promise<List<T>> quorum(int needed, List<Promise<T>> promises) {
+        return quorum(needed, promises, value -> true);
+    }
+
+    /**
+     * Returns a promise of the first {@code needed} successful results that {@code counts} accepts, in the order of
+     * their arrival. It does not wait for the remaining promises.
+     *
+     * <pre>{@code
+     * List<Promise<Msg>> votes = new ArrayList<>();
+     * node.nodeIds().forEach(id -> votes.add(network.rpc(id, new Msg.Vote(), TIMEOUT)));
+     * Promise<List<Msg>> majority = Promise.quorum(votes.size() / 2 + 1, votes, Msg.Granted.class::isInstance);
+     * }</pre>
+     *
+     * <p>As soon as too few promises remain, the outcome is {@link Outcome.Unknown} with {@link ErrorCode#CRASH}. It is
+     * never definite, because a request that misses its quorum may still have taken effect on some nodes.
+     *
+     * @throws IllegalArgumentException if {@code needed} is negative or exceeds the number of promises
+     * @since 0.4.0
+     */
+    public static <T> Promise<List<T>> quorum(int needed, List<Promise<T>> promises, Predicate<? super T> counts) {
+        int total = promises.size();
+        if (needed < 0 || needed > total) {
+            throw new IllegalArgumentException(
+                    "a quorum must be from 0 to the number of promises, " + total + ", but was " + needed);
+        }
+        if (needed == 0) {
+            return of(new Outcome.Ok<>(List.of()));
+        }
+        var quorum = new Promise<List<T>>();
+        var values = new ArrayList<T>();
+        var possible = new AtomicInteger(total);
+        for (var promise : promises) {
+            promise.map(value -> !quorum.isDone() && counts.test(value)).whenDone(counted -> {
+                if (counted instanceof Outcome.Ok<Boolean>(var isCounted) && isCounted) {
+                    values.add(promise.outcome().orThrow());
+                    if (values.size() == needed) {
+                        quorum.complete(new Outcome.Ok<>(values.stream().toList()));
+                    }
+                } else if (!quorum.isDone() && possible.decrementAndGet() < needed) {
+                    var text = "fewer than " + needed + " of " + total + " requests succeeded, so there is no quorum";
+                    quorum.complete(Outcome.of(new RpcError(ErrorCode.CRASH, text)));
+                }
+            });
+        }
+        return quorum;
     }
 
     /** Returns whether this promise has been completed. */

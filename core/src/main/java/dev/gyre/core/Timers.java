@@ -32,4 +32,21 @@ public interface Timers<S> {
      * @throws IllegalArgumentException if {@code period} is not positive
      */
     Timer every(Duration period, S signal);
+
+    /**
+     * Returns a promise that succeeds after {@code delay}, with that delay as its value. Unlike a signal, its callbacks
+     * still serve the request that registered them.
+     *
+     * <pre>{@code
+     * node.timers().delay(Duration.ofMillis(50)).whenDone(elapsed -> network.reply(message, new Msg.Granted()));
+     * }</pre>
+     *
+     * <p>The default implementation throws {@link UnsupportedOperationException}. The timers of all hosts override it.
+     *
+     * @throws IllegalArgumentException if {@code delay} is negative
+     * @since 0.4.0
+     */
+    default Promise<Duration> delay(Duration delay) {
+        throw new UnsupportedOperationException(getClass().getName() + " must override Timers.delay to support it");
+    }
 }

@@ -94,4 +94,22 @@ class PromiseTest {
                 .isSameAs(aborted)
                 .hasMessage("14 abort: no");
     }
+
+    @Test
+    void quorumEndsAsSoonAsItIsReachedOrOutOfReach() {
+        List<Promise<Integer>> votes = List.of(new Promise<>(), new Promise<>(), new Promise<>(), new Promise<>());
+        var reached = Promise.quorum(2, votes);
+        var missed = Promise.quorum(3, votes, n -> n > 0);
+        votes.get(2).complete(new Outcome.Ok<>(0));
+        assertThat(missed.isDone()).isFalse();
+        votes.get(1).complete(Outcome.of(aborted));
+        assertThat(missed.outcome()).isInstanceOf(Outcome.Unknown.class);
+        assertThat(reached.isDone()).isFalse();
+        votes.get(0).complete(new Outcome.Ok<>(1));
+        var values = reached.outcome().orThrow();
+        votes.get(3).complete(new Outcome.Ok<>(2));
+        assertThat(values).containsExactly(0, 1);
+        assertThat(Promise.quorum(0, votes).outcome().orThrow()).isEmpty();
+        assertThatThrownBy(() -> Promise.quorum(5, votes)).isInstanceOf(IllegalArgumentException.class);
+    }
 }

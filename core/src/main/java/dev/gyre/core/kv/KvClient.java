@@ -1,6 +1,8 @@
 package dev.gyre.core.kv;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Network;
@@ -9,6 +11,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.Json;
+import java.lang.reflect.Type;
 import java.time.Duration;
 
 /**
@@ -35,10 +38,10 @@ public final class KvClient<V> {
 
     private final Network<KvMessage> network;
     private final String service;
-    private final Class<V> valueType;
+    private final JavaType valueType;
     private final Duration timeout;
 
-    private KvClient(Network<KvMessage> network, String service, Class<V> valueType, Duration timeout) {
+    private KvClient(Network<KvMessage> network, String service, JavaType valueType, Duration timeout) {
         this.network = network;
         this.service = service;
         this.valueType = valueType;
@@ -54,12 +57,34 @@ public final class KvClient<V> {
     }
 
     /**
+     * Returns a client for {@linkplain #linKv(NodeContext, Class) lin-kv} whose values have a generic type.
+     *
+     * <pre>{@code
+     * KvClient<List<Long>> lists = KvClient.linKv(node, new TypeReference<List<Long>>() {});
+     * }</pre>
+     *
+     * @since 0.4.0
+     */
+    public static <V> KvClient<V> linKv(NodeContext<?, ?> node, TypeReference<V> valueType) {
+        return of(node, "lin-kv", valueType.getType());
+    }
+
+    /**
      * Returns a client for {@code seq-kv}, which is sequentially consistent: all nodes see operations in the same
      * order, but a read may be stale. An operation that changes a value acts on the latest state, so write something
      * new first if you need a current read.
      */
     public static <V> KvClient<V> seqKv(NodeContext<?, ?> node, Class<V> valueType) {
         return of(node, "seq-kv", valueType);
+    }
+
+    /**
+     * Returns a client for {@linkplain #seqKv(NodeContext, Class) seq-kv} whose values have a generic type.
+     *
+     * @since 0.4.0
+     */
+    public static <V> KvClient<V> seqKv(NodeContext<?, ?> node, TypeReference<V> valueType) {
+        return of(node, "seq-kv", valueType.getType());
     }
 
     /**
@@ -70,8 +95,17 @@ public final class KvClient<V> {
         return of(node, "lww-kv", valueType);
     }
 
-    private static <V> KvClient<V> of(NodeContext<?, ?> node, String service, Class<V> valueType) {
-        return new KvClient<>(node.networkFor(KvMessage.class), service, valueType, DEFAULT_TIMEOUT);
+    /**
+     * Returns a client for {@linkplain #lwwKv(NodeContext, Class) lww-kv} whose values have a generic type.
+     *
+     * @since 0.4.0
+     */
+    public static <V> KvClient<V> lwwKv(NodeContext<?, ?> node, TypeReference<V> valueType) {
+        return of(node, "lww-kv", valueType.getType());
+    }
+
+    private static <V> KvClient<V> of(NodeContext<?, ?> node, String service, Type valueType) {
+        return new KvClient<>(node.networkFor(KvMessage.class), service, Json.MAPPER.constructType(valueType), DEFAULT_TIMEOUT);
     }
 
     /** Returns a client for the same service with another timeout, which must be positive. */
@@ -135,7 +169,7 @@ public final class KvClient<V> {
         } catch (JsonProcessingException e) {
             return Outcome.of(new RpcError(
                     ErrorCode.CRASH,
-                    service + " holds " + value + " for " + key + ", which is not a " + valueType.getSimpleName()));
+                    service + " holds " + value + " for " + key + ", which is not a " + valueType.toCanonical()));
         }
     }
 

@@ -8,6 +8,7 @@ import dev.gyre.core.Message;
 import dev.gyre.core.Monitoring;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.PeerDirectory;
 import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
@@ -218,6 +219,14 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
     public Timer every(Duration period, S signal) {
         node.requireOwnThread("timers().every");
         return node.timers.every(period, () -> deliver(new Event.Signal<>(signal)));
+    }
+
+    @Override
+    public Promise<Duration> delay(Duration delay) {
+        node.requireOwnThread("timers().delay");
+        var elapsed = new Promise<Duration>();
+        node.timers.after(delay, () -> node.scopes.host.guard(elapsed::complete, new Outcome.Ok<>(delay)));
+        return elapsed;
     }
 
     @Override

@@ -10,10 +10,12 @@ import dev.gyre.core.Service;
 import dev.gyre.core.Timer;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.Node;
+import dev.gyre.core.storage.DurableLog;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * A node that broadcasts elements to the whole cluster, despite partitions and crashes. It shows RPCs with timeouts and
@@ -29,7 +31,7 @@ import java.util.Map;
  * that neighbour has received. A new element is sent immediately, unless a batch was sent a moment ago, in which case
  * it waits for the next batch. A quiet node therefore has low latency, and a busy one sends few messages.
  *
- * <p>An element is written to the node's {@link DurableElementFile} before the node acknowledges, returns or forwards
+ * <p>An element is written to the node's {@link DurableLog} before the node acknowledges, returns or forwards
  * it. A restarted node therefore has everything that it acknowledged, and sends it to its neighbours again.
  */
 public final class BroadcastNode implements Service<BroadcastNode.Msg, BroadcastNode.Signal> {
@@ -72,7 +74,7 @@ public final class BroadcastNode implements Service<BroadcastNode.Msg, Broadcast
     private final NodeContext<Msg, Signal> node;
     private final Network<Msg> network;
     private final Options options;
-    private final DurableElementFile disk;
+    private final DurableLog<Long> disk;
     private final ElementLog log = new ElementLog();
     private final Map<String, NeighbourReplicator> links = new LinkedHashMap<>();
     /** Active during the pause after a batch. */
@@ -88,8 +90,9 @@ public final class BroadcastNode implements Service<BroadcastNode.Msg, Broadcast
         this.node = node;
         this.network = node.network();
         this.options = options;
-        this.disk = new DurableElementFile(node.storage());
-        disk.recovered().forEach(element -> log.add(element, node.nodeId()));
+        Consumer<Long> replay = element -> log.add(element, node.nodeId());
+        this.disk = DurableLog.open(node.storage(), "elements.log", Long.class, replay);
+        LegacyElements.migrate(node.storage(), disk, replay);
         this.pause = node.timers().after(options.batch(), new Signal.Flush());
         options.topology().ifPresent(topology -> link(topology.neighbours(node.nodeId(), node.nodeIds())));
     }
@@ -113,7 +116,7 @@ public final class BroadcastNode implements Service<BroadcastNode.Msg, Broadcast
                 network.reply(message, new Msg.TopologyOk());
             }
             case Msg.Broadcast(long element) -> learn(List.of(element), message, new Msg.BroadcastOk());
-            case Msg.Read() -> network.reply(message, new Msg.ReadOk(log.elements()));
+            case Msg.Read() -> disk.sync().whenDone(durable -> network.reply(message, new Msg.ReadOk(log.elements())));
             case Msg.Share(var elements) -> learn(elements, message, new Msg.ShareOk());
             case Msg.TopologyOk ok -> {}
             case Msg.BroadcastOk ok -> {}
@@ -143,11 +146,8 @@ public final class BroadcastNode implements Service<BroadcastNode.Msg, Broadcast
 
     private void learn(List<Long> elements, Message<Msg> message, Msg reply) {
         var news = elements.stream().filter(element -> !log.has(element)).toList();
-        if (news.isEmpty()) {
-            network.reply(message, reply);
-            return;
-        }
-        disk.keep(news, () -> {
+        news.forEach(disk::append);
+        disk.sync().whenDone(durable -> {
             news.forEach(element -> log.add(element, message.src()));
             network.reply(message, reply);
             offer();

@@ -2,6 +2,7 @@ package dev.gyre.core.kv.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import dev.gyre.core.Event;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
@@ -11,6 +12,7 @@ import dev.gyre.core.kv.KvMessage;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Runs the examples in the Javadoc of the key-value clients and services. */
@@ -44,6 +46,27 @@ class KvExamplesTest {
             var first = client.call("n0", new Msg.Visit(), timeout);
             var second = first.then(outcome -> client.call("n1", new Msg.Visit(), timeout));
             run.check(() -> assertThat(second.outcome().orThrow()).isEqualTo(new Msg.Total(2)));
+        });
+    }
+
+    private static Service<Msg, Void> lister(NodeContext<Msg, Void> node) {
+        KvClient<List<Long>> lists = KvClient.linKv(node, new TypeReference<List<Long>>() {});
+        return (event, network) -> {
+            if (event instanceof Event.Received(var message)) {
+                lists.write("k", List.of(7L))
+                        .then(written -> lists.read("k"))
+                        .whenDone(read -> network.reply(message, new Msg.Total(read.orThrow().getFirst())));
+            }
+        };
+    }
+
+    @Test
+    void elementsOfAGenericValueKeepTheirType() {
+        var simulation = Simulation.of(Msg.class, KvExamplesTest::lister);
+        simulation.with("lin-kv", KvMessage.class, LinKvService::new);
+        simulation.faults(FaultPlan.NONE).run(1, run -> {
+            var reply = run.client().call("n0", new Msg.Visit(), Duration.ofSeconds(1));
+            run.check(() -> assertThat(reply.outcome().orThrow()).isEqualTo(new Msg.Total(7)));
         });
     }
 }
