@@ -119,4 +119,9 @@ public interface HostPort {
 
     /** Called after an unexpected exception from the service has been logged. */
     default void failed(Throwable failure) {}
+
+    /** Returns the observer of the node's loop, which asks for it once, in its constructor. */
+    default LoopObserver observer() {
+        return LoopObserver.NONE;
+    }
 }

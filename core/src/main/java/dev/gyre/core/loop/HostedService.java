@@ -84,6 +84,9 @@ final class HostedService<M, S> implements NodeContext<M, S>, Timers<S>, EventSe
             throw new IllegalStateException(
                     "an event arrived before the service's factory returned: " + ServiceExceptionLog.typeOf(event));
         }
+        if (event instanceof Event.Signal(var signal)) {
+            node.observer.signalled(signal);
+        }
         service.step(event, network);
     }
 

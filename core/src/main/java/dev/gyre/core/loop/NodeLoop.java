@@ -61,6 +61,7 @@ public final class NodeLoop {
     private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
 
     final HostPort port;
+    final LoopObserver observer;
     final String nodeId;
     final List<String> nodeIds;
     final List<String> arguments;
@@ -92,12 +93,13 @@ public final class NodeLoop {
 
     NodeLoop(HostPort port, String nodeId, List<String> nodeIds, List<String> arguments, Logger log) {
         this.port = port;
+        this.observer = port.observer();
         this.scopes = new RequestScopes(nodeId, this::reportError, this::reportBug, signals::add);
         this.members = new MemberDirectory(port, scopes::request);
         this.nodeId = nodeId;
         this.nodeIds = List.copyOf(nodeIds);
         this.arguments = new ServiceArguments(arguments);
-        this.timers = new TimerQueue(port::nowNanos, this::requireOwnThread);
+        this.timers = new TimerQueue(port::nowNanos, this::requireOwnThread, observer);
         this.access = new AccessControl(port, nodeId, nodeIds, members);
         this.rejections = new RejectionLog(log, nodeId, port::nowNanos, access::isClient);
         this.exceptionLog = new ServiceExceptionLog(log, nodeId, port::nowNanos);

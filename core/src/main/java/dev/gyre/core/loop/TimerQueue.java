@@ -12,6 +12,7 @@ final class TimerQueue {
 
     private final LongSupplier clock;
     private final Consumer<String> threadCheck;
+    private final LoopObserver observer;
     private final TimerHeap<Entry> entries = new TimerHeap<>();
 
     /**
@@ -19,9 +20,10 @@ final class TimerQueue {
      *
      * @param threadCheck receives the name of each timer method that is called, and throws if the thread is wrong
      */
-    TimerQueue(LongSupplier clock, Consumer<String> threadCheck) {
+    TimerQueue(LongSupplier clock, Consumer<String> threadCheck, LoopObserver observer) {
         this.clock = clock;
         this.threadCheck = threadCheck;
+        this.observer = observer;
     }
 
     Timer after(Duration delay, Runnable action) {
@@ -79,6 +81,7 @@ final class TimerQueue {
             long missed = (now - due.deadline()) / due.delay;
             entries.add(due, saturatedAdd(due.deadline() + missed * due.delay, due.delay));
         }
+        observer.timerFired(due);
         due.action.run();
     }
 
@@ -110,6 +113,7 @@ final class TimerQueue {
             threadCheck.accept("Timer.reset");
             entries.remove(this);
             entries.add(this, saturatedAdd(clock.getAsLong(), delay));
+            observer.timerSet(this, delay);
         }
 
         @Override

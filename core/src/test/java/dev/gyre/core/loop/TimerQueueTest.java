@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 class TimerQueueTest {
     private long now;
-    private final TimerQueue timers = new TimerQueue(() -> now, method -> {});
+    private final TimerQueue timers = new TimerQueue(() -> now, method -> {}, LoopObserver.NONE);
     private final List<String> fired = new ArrayList<>();
 
     private void runAt(long nanos) {
