@@ -74,6 +74,8 @@ class DeterminismTest {
             "dev.gyre.stream.testing.SinkKit", // waits for writers that commit in the background
             "dev.gyre.core.harness.ShrinkBudget", // limits the real time for shrinking a failure
             "dev.gyre.core.simulation.ExitGuard", // finds the thread of a node that has called System.exit
+            "dev.gyre.core.simulation.StepWatchdog", // interrupts a step that does not end
+            "dev.gyre.core.simulation.NodeThread", // refuses calls from other threads
             "dev.gyre.examples.kv.Kv", // a command line client, which waits for replies
             "dev.gyre.examples.sqlite.SqliteServer", // runs a replica until the JVM shuts down
             "dev.gyre.examples.leases.LockService", // a command line client, which times its lease

@@ -11,11 +11,14 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a simulated node that calls {@link System#exit} from ending the test process as if it had succeeded. This is a
- * low-level class for custom test harnesses; every {@link Simulation} uses it.
+ * Reports a run that cannot return, because a node has called {@link System#exit} or is stuck in a step, and ends the
+ * process with a failure. This is a low-level class for custom test harnesses; every {@link Simulation} uses it.
  *
  * <p>The JVM offers no way to refuse an exit. A shutdown hook therefore looks for a watched thread that is exiting
  * while it runs a node, reports it, and halts the JVM with another status. An exit from any other code is not affected.
+ *
+ * <p>An endless step is reported in this way only if it can be neither interrupted nor made to throw. Otherwise it is
+ * an ordinary failure of its node.
  *
  * @hidden
  */
@@ -26,25 +29,40 @@ public final class ExitGuard implements AutoCloseable {
 
     static {
         Runtime.getRuntime().addShutdownHook(new Thread(ExitGuard::inspect, "gyre-simulation-exit"));
+        Thread.ofPlatform().name("simulation-watchdog").daemon().start(ExitGuard::watchSteps);
     }
 
     private final Thread thread = Thread.currentThread();
+    private final StepWatchdog watchdog = StepWatchdog.open();
     private final Timeline timeline;
     private final ToIntFunction<Exit> report;
 
     /**
-     * A call of {@link System#exit} by a node.
+     * A step of a node that will never return.
      *
      * @param node the id of the node
-     * @param atNanos the virtual time of the call
-     * @param stack the frames of the node's code that made the call, innermost first
+     * @param atNanos the virtual time of the step
+     * @param stack the frames of the node's code, innermost first
+     * @param isEndless whether the step is still running, as opposed to having called {@link System#exit}
      * @hidden
      */
     @Internal
-    public record Exit(String node, long atNanos, List<StackTraceElement> stack) {
+    public record Exit(String node, long atNanos, List<StackTraceElement> stack, boolean isEndless) {
+        /** Returns what the node did, as a phrase that follows its id. */
+        public String what() {
+            return isEndless ? EndlessStep.WHAT : "called System.exit";
+        }
+
+        /** Returns sentences that say what to do. */
+        public String advice() {
+            return isEndless
+                    ? "The step cannot be stopped, so this ends all tests. " + EndlessStep.ADVICE
+                    : "In a simulation this ends all tests. To stop a node, throw an InvariantViolation.";
+        }
+
         /** Returns a sentence with the node and the time, followed by a line for each frame. */
         public String describe() {
-            return String.format(Locale.ROOT, "%s called System.exit at %.6f s", node, atNanos / 1e9)
+            return String.format(Locale.ROOT, "%s %s at %.6f s", node, what(), atNanos / 1e9)
                     + stack.stream().map(frame -> "\n    at " + frame).collect(Collectors.joining());
         }
     }
@@ -57,13 +75,30 @@ public final class ExitGuard implements AutoCloseable {
     /**
      * Watches the nodes that the calling thread runs on {@code timeline}, until the guard is closed.
      *
-     * @param report reports an exit and returns the status with which the JVM is halted. It runs in a shutdown hook,
-     *     while the calling thread is blocked for good
+     * @param report reports an exit and returns the status with which the JVM is halted. It runs on another thread,
+     *     while the calling thread is stuck for good
      */
     public static ExitGuard watch(Timeline timeline, ToIntFunction<Exit> report) {
         var guard = new ExitGuard(timeline, report);
         OPEN.add(guard);
         return guard;
+    }
+
+    private static void watchSteps() {
+        try {
+            while (true) {
+                Thread.sleep(StepWatchdog.TICK);
+                OPEN.forEach(guard -> guard.endlessStep().ifPresent(guard::halt));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt(); // a build tool is ending the threads that a program has left
+        }
+    }
+
+    private Optional<Exit> endlessStep() {
+        return watchdog.tick()
+                .flatMap(step -> timeline.runningNode()
+                        .map(node -> new Exit(node, timeline.nowNanos(), UserFrames.of(step), true)));
     }
 
     private static void inspect() {
@@ -77,7 +112,7 @@ public final class ExitGuard implements AutoCloseable {
                 .toList();
         return timeline.runningNode()
                 .filter(node -> !fromExit.isEmpty())
-                .map(node -> new Exit(node, timeline.nowNanos(), UserFrames.of(fromExit)));
+                .map(node -> new Exit(node, timeline.nowNanos(), UserFrames.of(fromExit), false));
     }
 
     private void halt(Exit exit) {
@@ -93,5 +128,6 @@ public final class ExitGuard implements AutoCloseable {
     @Override
     public void close() {
         OPEN.remove(this);
+        watchdog.close();
     }
 }

@@ -48,6 +48,7 @@ final class SimulatedDisk {
     private boolean isFull;
     private boolean isFailing;
     private boolean isHung;
+    private boolean hasSyncFailed;
     private boolean hasFolderSyncFailed;
     /** The watch of the incarnation that has mounted this disk. */
     private Optional<Watch> watch = Optional.empty();
@@ -131,14 +132,14 @@ final class SimulatedDisk {
         }
     }
 
-    /** Returns whether a file or the folder has changes that no sync has covered. */
+    /** Returns whether a file or the folder has changes that a power loss may undo. */
     boolean hasUnsyncedChanges() {
         for (var file : visible.values()) {
             if (file.hasUnsyncedChanges()) {
                 return true;
             }
         }
-        return !unsynced.isEmpty();
+        return hasSyncFailed || !unsynced.isEmpty();
     }
 
     /**
@@ -163,6 +164,7 @@ final class SimulatedDisk {
 
     /** Simulates a power loss. */
     void crash() {
+        hasSyncFailed = false;
         hasFolderSyncFailed = false;
         var fate = SimulatedFileContents.Fate.draw(random);
         int kept = switch (fate) {
@@ -292,6 +294,7 @@ final class SimulatedDisk {
             String what, long mark, LongConsumer done, LongConsumer failed, Incarnation incarnation) {
         var promise = new Promise<Storage.Synced>();
         Runnable effect = () -> {
+            hasSyncFailed |= isFailing;
             (isFailing ? failed : done).accept(mark);
             observer.accept((isFailing ? "sync failed: " : "synced: ") + what);
         };

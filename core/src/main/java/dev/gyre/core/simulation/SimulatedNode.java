@@ -2,6 +2,7 @@ package dev.gyre.core.simulation;
 
 import dev.gyre.core.Administration;
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.FileWork;
 import dev.gyre.core.Internal;
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Monitoring;
@@ -13,11 +14,13 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.StorageFile;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.health.HealthSource;
 import dev.gyre.core.loop.HostPort;
 import dev.gyre.core.loop.NodeLoop;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -307,7 +310,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
                 : lastCause.description + " " + lastDelivery.type() + " from " + lastDelivery.src();
     }
 
-    /** Returns whether the node's files or their names have changes that no completed sync has covered. */
+    /** Returns whether the node's files or their names have changes that no successful sync has covered. */
     public boolean hasUnsyncedWrites() {
         return disk.hasUnsyncedChanges();
     }
@@ -459,7 +462,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         restartsClock = true;
     }
 
-    /** Makes the node's messages to other nodes and services pass through the codec that a process uses. */
+    /** Makes the node's messages pass through the codec that a process uses, and obey its size limit. */
     public void encodeMessages() {
         wireFormat = new WireFormat();
     }
@@ -628,8 +631,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         private int signalsInStep;
         private boolean isOver;
         private @Nullable RandomGenerator workRandom;
-        /** Set only on the threads that have run the node. */
-        private final ThreadLocal<Boolean> isOwnThread = new ThreadLocal<>();
+        private final NodeThread thread = new NodeThread(identity.id);
 
         Incarnation(RandomGenerator random, int number) {
             this.random = random;
@@ -658,7 +660,6 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         /** Runs {@code code} on the event loop, and then waits for the end of the step or for the next timer. */
         void step(Cause cause, @Nullable Letter delivery, Runnable code) {
-            isOwnThread.set(true);
             lastCause = cause;
             lastDelivery = delivery;
             signalsInStep = 0;
@@ -701,7 +702,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             var outer = timeline.runningNode();
             timeline.setRunningNode(name);
             try {
-                code.run();
+                thread.run(code);
             } catch (StorageException e) {
                 if (keepsCacheWhenStopped) {
                     killProcess();
@@ -764,6 +765,21 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             return begin(work, chance);
         }
 
+        @Override
+        public <T> Promise<T> background(StorageFile file, FileWork<T> work) {
+            return file.background(new FileWork<T>() {
+                @Override
+                public T run(StorageFile view) throws IOException {
+                    return work.run(view);
+                }
+
+                @Override
+                public Outcome<T> attempt(StorageFile view) {
+                    return thread.inBackground(() -> work.attempt(view));
+                }
+            });
+        }
+
         /**
          * Schedules background work, and the delivery of its outcome after a further delay. A crash can prevent either.
          */
@@ -773,7 +789,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
                     WORK.sampleNanos(chance),
                     () -> execute(() -> {
                         boolean isLost = chance.nextDouble() < workLoss;
-                        var outcome = isLost ? lost(work, chance) : Outcome.attempt(work);
+                        var outcome = thread.inBackground(() -> isLost ? lost(work, chance) : Outcome.attempt(work));
                         after(WORK.sampleNanos(chance), () -> perform(Cause.WORK, () -> promise.complete(outcome)));
                     }));
             return promise;
@@ -798,17 +814,33 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public boolean isNodeThread() {
-            return isOwnThread.get() != null;
+            if (!thread.isCurrent()) {
+                return false;
+            }
+            thread.checkLimit();
+            if (thread.isInBackground()) {
+                // The loop's own exception becomes the outcome of the work, which the service may never look at.
+                failed(new IllegalStateException("background work of " + identity.id + " used the node's context, which"
+                        + " a real host refuses. Return a result, and use the context in a callback of the promise"));
+            }
+            return !thread.isInBackground();
+        }
+
+        @Override
+        public int maxMessageBytes() {
+            return wireFormat == null ? Integer.MAX_VALUE : WireFormat.MAX_BYTES;
         }
 
         @Override
         public long nowNanos() {
+            thread.checkLimit();
             time.elapse();
             return clock.nowNanos() - originNanos;
         }
 
         @Override
         public long wallClockNanos() {
+            thread.checkLimit();
             time.elapse();
             return SkewedClock.START_OF_RUN_NANOS + clock.nowNanos() + wallClockOffsetNanos;
         }
@@ -825,6 +857,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public RandomGenerator random() {
+            thread.checkLimit();
             return random;
         }
 
@@ -832,8 +865,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         public <P> void send(String dest, OptionalLong msgId, OptionalLong inReplyTo, P payload, PayloadTypes<P> sent) {
             var letter = new Letter(identity.id, dest, sent.of(payload).name(), msgId, inReplyTo, payload);
             var wire = wireFormat;
-            var leaving =
-                    wire == null || SimulatedNetwork.isClient(dest) ? letter : wire.transmit(letter, payload, sent);
+            var leaving = wire == null ? letter : wire.transmit(letter, payload, sent);
             time.elapse();
             if (time.leadNanos() == 0) {
                 outlet.accept(leaving);

@@ -1,6 +1,7 @@
 package dev.gyre.core.simulation;
 
 import dev.gyre.core.FileWork;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
@@ -13,6 +14,7 @@ final class SimulatedStorageFile implements StorageFile {
     private final String name;
     private final SimulatedFileContents file;
     private boolean isClosed;
+    private boolean isInBackground;
 
     SimulatedStorageFile(
             SimulatedDisk disk, SimulatedDisk.Incarnation incarnation, String name, SimulatedFileContents file) {
@@ -63,16 +65,33 @@ final class SimulatedStorageFile implements StorageFile {
 
     @Override
     public Promise<Storage.Synced> sync() {
+        refuseInBackground("sync");
         return disk.sync(name, open(), incarnation);
     }
 
     @Override
     public <T> Promise<T> background(FileWork<T> work) {
-        return disk.work(name, open(), () -> work.attempt(this), incarnation);
+        return disk.work(name, open(), () -> attempt(work), incarnation);
+    }
+
+    private <T> Outcome<T> attempt(FileWork<T> work) {
+        isInBackground = true;
+        try {
+            return work.attempt(this);
+        } finally {
+            isInBackground = false;
+        }
+    }
+
+    private void refuseInBackground(String action) {
+        if (isInBackground) {
+            throw new UnsupportedOperationException("background work must not " + action + " " + name);
+        }
     }
 
     @Override
     public void close() {
+        refuseInBackground("close");
         isClosed = true;
     }
 

@@ -25,7 +25,8 @@ public final class UserFrames {
     /** Matches the classes that call services and scenarios, or that throw when those misuse them. */
     private static final Pattern HOST = Pattern.compile(
             "^dev\\.gyre\\.core\\.((loop|codec)\\..*|(Outcome|Promise)(\\$.*)?"
-                    + "|simulation\\.(Simulation|SimulationRun|Simulated(Node|Network|Client)|Timeline|RecordingRandom)(\\$.*)?)");
+                    + "|simulation\\.(Simulation|SimulationRun|Simulated(Node|Network|Client)|Timeline|RecordingRandom"
+                    + "|NodeThread|StepWatchdog|StepTime|SkewedClock|WireFormat|InvariantCheck|InvariantChecker)(\\$.*)?)");
 
     private UserFrames() {}
 

@@ -28,7 +28,7 @@ public final class UserService {
     }
 
     /**
-     * Loads a service class.
+     * Loads a service class, and enables assertions in the classes that its loader has not initialized yet.
      *
      * @param name the fully qualified name of the class
      * @param loader the class loader to use
@@ -41,6 +41,7 @@ public final class UserService {
         var service = new UserService(name, arguments);
         try {
             var type = ClassNames.load(name, loader);
+            Optional.ofNullable(type.getClassLoader()).ifPresent(own -> own.setDefaultAssertionStatus(true));
             var program = service.program(type);
             Class.forName(type.getName(), true, loader); // report a failing static initializer here
             return program;
