@@ -56,6 +56,8 @@ module dev.gyre.core {
             dev.gyre.stream;
     exports dev.gyre.core.host.realtime to
             dev.gyre.net;
+    exports dev.gyre.core.inspection to
+            dev.gyre.maelstrom;
     exports dev.gyre.core.loop to
             dev.gyre.admin,
             dev.gyre.net,
