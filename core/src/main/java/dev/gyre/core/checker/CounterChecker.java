@@ -24,6 +24,8 @@ import java.util.SequencedMap;
  * <p>The possible sums are tracked as ranges, so the check is exact for many unknown adds if their deltas are small. If
  * more than 65,536 separate ranges would be needed, they are merged into one. A read outside that range is still a
  * violation, but a read inside it gives {@link Validity#UNKNOWN}.
+ *
+ * <p>The {@linkplain CheckResult#kind kind} of a violation is {@code wrong-sum}.
  */
 public final class CounterChecker {
     /** The maximum number of ranges listed in the details. */
@@ -60,7 +62,7 @@ public final class CounterChecker {
     /** Returns the result for a history whose sums overflow a {@code long}. */
     static CheckResult overflowed() {
         String sentence = "The sums of the adds do not fit in 64 bits, so the history cannot be checked.";
-        return new CheckResult(Validity.UNKNOWN, sentence, new LinkedHashMap<>());
+        return CheckResult.unknown("overflow", sentence, new LinkedHashMap<>());
     }
 
     private void take(Operation<CounterInput, CounterOutput> operation) {
@@ -91,17 +93,16 @@ public final class CounterChecker {
         var ranges = acceptable.toList();
         details.put("acceptable", ranges.subList(0, Math.min(ranges.size(), ACCEPTABLE_MAX)));
         if (!errors.isEmpty()) {
-            return new CheckResult(Validity.INVALID, wrong(errors.getFirst(), acceptable), details);
+            return CheckResult.invalid("wrong-sum", wrong(errors.getFirst(), acceptable), details);
         }
         if (finalReads.isEmpty()) {
-            return new CheckResult(
-                    Validity.UNKNOWN, "No final read succeeded, so the history cannot be checked.", details);
+            return CheckResult.unknown("nothing-observed", "No final read succeeded, so the history cannot be checked.", details);
         }
         if (acceptable.isBlurred()) {
             String sentence = "The " + unknownDeltas.size()
                     + " adds of unknown outcome have too many possible sums to check the final reads exactly;"
                     + " every final read is between the lowest and the highest possible sum.";
-            return new CheckResult(Validity.UNKNOWN, sentence, details);
+            return CheckResult.unknown("budget-exceeded", sentence, details);
         }
         String sentence = ReportPhrases.count(finalReads.size(), "final read agrees", "final reads agree") + " with "
                 + sums() + ".";

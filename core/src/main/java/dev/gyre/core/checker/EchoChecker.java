@@ -18,6 +18,8 @@ import java.util.List;
  *
  * CheckResult result = EchoChecker.check(List.of(echo)); // VALID
  * }</pre>
+ *
+ * <p>The {@linkplain CheckResult#kind kind} of a violation is {@code wrong-echo}.
  */
 public final class EchoChecker {
     /** The maximum number of mismatches listed in the details. All of them are counted. */
@@ -51,11 +53,10 @@ public final class EchoChecker {
                 "errors",
                 mismatches.stream().limit(ERRORS_MAX).map(EchoChecker::describe).toList());
         if (!mismatches.isEmpty()) {
-            return new CheckResult(Validity.INVALID, describe(mismatches.getFirst()), details);
+            return CheckResult.invalid("wrong-echo", describe(mismatches.getFirst()), details);
         }
         if (acknowledged == 0) {
-            return new CheckResult(
-                    Validity.UNKNOWN, "No echo was answered, so the history cannot be checked.", details);
+            return CheckResult.unknown("nothing-observed", "No echo was answered, so the history cannot be checked.", details);
         }
         String sentence =
                 ReportPhrases.count(acknowledged, "echo reply", "echo replies") + " checked: each equals its request.";

@@ -113,17 +113,16 @@ public final class ExactlyOnceChecker {
         details.put("final-read-count", finals);
         if (!wrong.isEmpty()) {
             // Prefer a final read: an add that it misses is lost, not merely delayed.
-            var worst = wrong.stream().filter(one -> isFinal(one.read)).findFirst();
-            return new CheckResult(Validity.INVALID, sentence(worst.orElse(wrong.getFirst())), details);
+            var worst = wrong.stream().filter(one -> isFinal(one.read)).findFirst().orElse(wrong.getFirst());
+            return CheckResult.invalid(worst.explanation.anomaly(), sentence(worst), details);
         }
         if (finals == 0 && !adds.isEmpty()) {
-            return new CheckResult(
-                    Validity.UNKNOWN, "No final read succeeded, so it is unknown whether any add was lost.", details);
+            return CheckResult.unknown("nothing-observed", "No final read succeeded, so it is unknown whether any add was lost.", details);
         }
         if (isBlurred) {
             String sentence = "Too many adds have an unknown outcome to check the reads exactly; every read is"
                     + " between the lowest and the highest possible sum.";
-            return new CheckResult(Validity.UNKNOWN, sentence, details);
+            return CheckResult.unknown("budget-exceeded", sentence, details);
         }
         String sentence = "Checked " + ReportPhrases.count(reads.size(), "read", "reads") + " against "
                 + ReportPhrases.count(adds.size(), "add", "adds") + ": each add counts exactly once.";

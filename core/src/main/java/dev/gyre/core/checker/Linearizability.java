@@ -33,6 +33,10 @@ import java.util.List;
  * <p>The problem is NP-complete, so the search is limited by a {@link SearchBudget}. In practice, its cost depends on
  * the number of concurrent and unknown operations much more than on the length of the history. For a store with many
  * keys, check each key separately with {@link PerKey}.
+ *
+ * <p>The {@linkplain CheckResult#kind kind} of a violation is {@code not-linearizable}. Its details identify the
+ * impossible operation by {@code operation-index}, {@code operation-type} (the simple name of its input's class) and,
+ * if it failed, {@code operation-error} (the error code).
  */
 public final class Linearizability {
     private Linearizability() {}

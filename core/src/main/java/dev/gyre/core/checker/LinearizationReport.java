@@ -36,10 +36,10 @@ record LinearizationReport<S, I, O>(
                         Validity.VALID,
                         ReportPhrases.count(certain.size(), "operation is", "operations are") + " linearizable.",
                         details);
-            case IMPOSSIBLE -> new CheckResult(Validity.INVALID, impossible(), details);
-            case STEPS_SPENT -> new CheckResult(Validity.UNKNOWN, spent(budget.steps() + " steps"), details);
+            case IMPOSSIBLE -> CheckResult.invalid("not-linearizable", impossible(), details);
+            case STEPS_SPENT -> CheckResult.unknown("budget-exceeded", spent(budget.steps() + " steps"), details);
             case MEMORY_SPENT ->
-                new CheckResult(Validity.UNKNOWN, spent(budget.memoryBytes() + " bytes of memory"), details);
+                CheckResult.unknown("budget-exceeded", spent(budget.memoryBytes() + " bytes of memory"), details);
         };
     }
 
@@ -82,6 +82,11 @@ record LinearizationReport<S, I, O>(
         var stuck = search.stuck();
         var prefix = search.longestPrefix();
         details.put("operation", name(stuck));
+details.put("operation-index", stuck.index());
+details.put("operation-type", stuck.input().getClass().getSimpleName());
+if (stuck.outcome() instanceof Outcome.Failed<O>(var error)) {
+details.put("operation-error", error.code().value());
+}
         details.put(
                 "states",
                 search.statesMet().stream().limit(LISTED_MAX).map(this::shorten).toList());

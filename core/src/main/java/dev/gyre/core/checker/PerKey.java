@@ -1,5 +1,6 @@
 package dev.gyre.core.checker;
 
+import java.util.Optional;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.checker.internal.ReportPhrases;
 import dev.gyre.core.history.Operation;
@@ -34,9 +35,9 @@ public final class PerKey {
      *
      * @param history the operations, in order of invocation
      * @param checker checks the operations of one key, which keep their indexes in the whole history
-     * @return the worst verdict, with the explanation of the first key that has it. The details are {@code key-count},
-     *     {@code failures} (the invalid keys), {@code unknown} (the undecided keys) and {@code results} (the details of
-     *     up to 32 of these keys).
+     * @return the worst verdict, with the kind and the explanation of the first key that has it. The details are
+     *     {@code key-count}, {@code failures} (the invalid keys), {@code unknown} (the undecided keys) and
+     *     {@code results} (the details of up to 32 of these keys).
      */
     public static <K, I, O> CheckResult check(
             List<Operation<Keyed<K, I>, O>> history, Function<List<Operation<I, O>>, CheckResult> checker) {
@@ -49,7 +50,8 @@ public final class PerKey {
         var worst = Validity.VALID;
         String sentence = ReportPhrases.count(histories.size(), "key", "keys") + " checked with "
                 + ReportPhrases.count(history.size(), "operation", "operations") + ": each is valid.";
-        var failures = new ArrayList<String>();
+        Optional<String> kind = Optional.empty();
+var failures = new ArrayList<String>();
         var unknown = new ArrayList<String>();
         var results = new LinkedHashMap<String, Object>();
         for (var entry : histories.entrySet()) {
@@ -61,6 +63,7 @@ public final class PerKey {
             (result.validity() == Validity.INVALID ? failures : unknown).add(key);
             if (worst.compareTo(result.validity()) < 0) {
                 worst = result.validity();
+kind = result.kind();
                 sentence = "Key " + key + ": " + result.sentence();
             }
             if (results.size() < RESULTS_MAX) {
@@ -72,7 +75,8 @@ public final class PerKey {
         details.put("failures", failures);
         details.put("unknown", unknown);
         details.put("results", results);
-        return new CheckResult(worst, sentence, details);
+        var combined = new CheckResult(worst, sentence, details);
+return kind.map(combined::withKind).orElse(combined);
     }
 
     /** Returns a copy of an operation with a different input and outcome. */

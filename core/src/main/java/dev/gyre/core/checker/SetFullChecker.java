@@ -45,6 +45,9 @@ import java.util.function.Predicate;
  *
  * <p>The running time is proportional to the number of reads times the number of elements, and is below a second for
  * thousands of each. Memory is proportional to the number of elements.
+ *
+ * <p>The {@linkplain CheckResult#kind kind} of a violation is {@code lost-element}, {@code invented-element} (never
+ * added), {@code premature-element} (read before its add began), {@code failed-add} or {@code incomplete-final-read}.
  */
 public final class SetFullChecker {
     private SetFullChecker() {}

@@ -47,18 +47,27 @@ final class SetFullReport {
             String note = lost.isEmpty() && !stable.isEmpty()
                     ? " Maelstrom would accept this history, because it checks only that the last read lacks nothing."
                     : "";
-            return new CheckResult(Validity.INVALID, broken.get() + note, details());
+            return CheckResult.invalid(anomaly(), broken.get() + note, details());
         }
         if (stable.isEmpty()) {
             String why = reads == 0 ? "no read succeeded" : "no element was read and then stayed visible";
-            return new CheckResult(Validity.UNKNOWN, "The history cannot be checked: " + why + ".", details());
+            return CheckResult.unknown("nothing-observed", "The history cannot be checked: " + why + ".", details());
         }
         String sentence = stable.size() + " of " + ReportPhrases.count(attempted.size(), "element", "elements")
                 + " stayed visible in " + ReportPhrases.count(reads, "read", "reads") + ", and none was lost.";
         return new CheckResult(Validity.VALID, sentence, details());
     }
 
-    private SequencedMap<String, Object> details() {
+    /** Returns the kind of the violation that the sentence explains. */
+private String anomaly() {
+if (!lost.isEmpty()) { return "lost-element"; }
+if (unexpected.isEmpty()) { return "incomplete-final-read"; }
+var add = unexpected.getFirst().add;
+if (add == null) { return "invented-element"; }
+return add.isOk() || add.isUnknown() ? "premature-element" : "failed-add";
+}
+
+private SequencedMap<String, Object> details() {
         var details = new LinkedHashMap<String, Object>();
         duplicatedSentence().ifPresent(warning -> details.put("warning", warning));
         details.put("attempt-count", attempted.size());

@@ -23,6 +23,8 @@ import java.util.SequencedMap;
  *
  * CheckResult result = UniqueIdsChecker.check(history); // INVALID
  * }</pre>
+ *
+ * <p>The {@linkplain CheckResult#kind kind} of a violation is {@code duplicate-id}.
  */
 public final class UniqueIdsChecker {
     /** The maximum number of duplicated ids listed in the details. All of them are counted. */
@@ -64,10 +66,10 @@ public final class UniqueIdsChecker {
         details.put("duplicated", timesGiven(repeated));
         details.put("range", range(operationsById));
         if (!repeated.isEmpty()) {
-            return new CheckResult(Validity.INVALID, sentence(repeated), details);
+            return CheckResult.invalid("duplicate-id", sentence(repeated), details);
         }
         if (acknowledged == 0) {
-            return new CheckResult(Validity.UNKNOWN, "No id was returned, so the history cannot be checked.", details);
+            return CheckResult.unknown("nothing-observed", "No id was returned, so the history cannot be checked.", details);
         }
         String sentence = ReportPhrases.count(acknowledged, "id", "ids") + " checked: all are unique.";
         return new CheckResult(Validity.VALID, sentence, details);

@@ -32,6 +32,8 @@ import java.util.TreeSet;
  * <p>Each window of each key is checked separately by {@link ExactlyOnceChecker}. A read counts as a read of every
  * window up to the last one that it returns, with a total of 0 for the windows that it omits. An add with an unknown
  * outcome may count in any window of its key.
+ *
+ * <p>The {@linkplain CheckResult#kind kind} of a violation is {@code changed-window}, or one of that checker's.
  */
 public final class WindowedTotals {
     /**
@@ -59,7 +61,7 @@ public final class WindowedTotals {
             var details = new LinkedHashMap<String, Object>();
             details.put("changed", changed.stream().limit(CHANGED_MAX).toList());
             details.put("changed-count", changed.size());
-            return new CheckResult(Validity.INVALID, changed.getFirst() + " (changed-window).", details);
+            return CheckResult.invalid("changed-window", changed.getFirst() + " (changed-window).", details);
         }
         return PerKey.check(byWindow(history), ExactlyOnceChecker::check);
     }

@@ -58,7 +58,8 @@ class CheckerExamplesTest {
         // INVALID: the read returned 1 after the value had been changed to 2.
         CheckResult result = Linearizability.check(new RegisterModel<Integer>(), history);
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
-        assertThat(result.sentence()).startsWith("Not linearizable: read answered 1");
+        assertThat(result.kind()).hasValue("not-linearizable");
+assertThat(result.details()).containsEntry("operation-type", "Read");
     }
 
     @Test
@@ -119,7 +120,7 @@ class CheckerExamplesTest {
 
         CheckResult result = ExactlyOnceChecker.check(history); // INVALID: doubled-add
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
-        assertThat(result.sentence()).contains("doubled-add");
+        assertThat(result.kind()).hasValue("doubled-add");
     }
 
     @Test
@@ -179,7 +180,7 @@ class CheckerExamplesTest {
         CheckResult forbidden = serializable.check(history); // INVALID: G2-item
         CheckResult allowed = snapshot.check(history); // VALID
         assertThat(forbidden.validity()).isEqualTo(Validity.INVALID);
-        assertThat(forbidden.sentence()).contains("G2-item");
+        assertThat(forbidden.kind()).hasValue("G2-item");
         assertThat(allowed.validity()).isEqualTo(Validity.VALID);
     }
 
@@ -195,7 +196,7 @@ class CheckerExamplesTest {
         var checker = new RwRegisterChecker(Set.of(ConsistencyModel.SNAPSHOT_ISOLATION));
         CheckResult result = checker.check(history); // INVALID: lost-update
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
-        assertThat(result.sentence()).contains("lost-update");
+        assertThat(result.kind()).hasValue("lost-update");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.gyre.core.checker;
 
+import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.checker.DrawnHistory.Meaning;
@@ -13,8 +14,16 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class LinearizabilityTableTest {
     private static final String VALID = "";
 
-    /** A history of {@code model}, what the drawing means, and a part of the sentence that blames it, if it is bad. */
-    record Case(String title, String drawing, String blame) {
+    /**
+     * A drawn history.
+     *
+     * @param blame an operation that the verdict must name, as the model describes it
+     * @param state the only state in which the impossible operation was tried, or empty to accept any
+     */
+record Case(String title, String drawing, String blame, String state) {
+Case(String title, String drawing, String blame) { this(title, drawing, blame, ""); }
+
+
         @Override
         public String toString() {
             return title;
@@ -36,9 +45,7 @@ final class LinearizabilityTableTest {
                         """
                         |w1| |w2|
                                   |r1|""",
-                        "read answered 1 (process 1, operation 2, 0.01 s to 0.013 s) is impossible in any"
-                                + " order; after all operations that completed before it, the state is 2; no other"
-                                + " operation was concurrent with it."),
+                        "read answered 1 (process 1, operation 2, 0.01 s to 0.013 s)", "2"),
                 new Case("a read may miss a write that still runs", """
                         |w1| |w2------|
                                 |r1|""", VALID),
@@ -125,8 +132,7 @@ final class LinearizabilityTableTest {
                         """
                         |w3| |c12?
                                    |r2|""",
-                        "the state is 3; it was concurrent with cas 1 to 2 (process 0, operation 1,"
-                                + " invoked at 0.005 s, outcome unknown)."));
+                        "cas 1 to 2 (process 0, operation 1, invoked at 0.005 s, outcome unknown)", "3"));
     }
 
     /** +1 adds 1, {12} reads 1 and 2, {} reads that it is empty. */
@@ -142,7 +148,7 @@ final class LinearizabilityTableTest {
                 new Case("an add without an answer shows up late", "|+1? |{}| |{1}|", VALID),
                 new Case("an element added twice is there once", "|+1| |+1| |{1}|", VALID),
                 new Case("a read holds an element twice", "|+1| |{11}|", "read answered Elements[1, 1]"),
-                new Case("an element vanishes", "|+1| |{1}| |{}|", "the state is [1]"));
+                new Case("an element vanishes", "|+1| |{1}| |{}|", "operation 2,", "[1]"));
     }
 
     /** e1 enqueues 1, d1 dequeues it, d_ finds the queue empty. */
@@ -156,7 +162,7 @@ final class LinearizabilityTableTest {
                 new Case("a value comes out twice", """
                         |e1| |d1--|
                              |d1--|""", "dequeue answered 1 (process 1, operation 2"),
-                new Case("a queue that holds a value is not empty", "|e1| |d_|", "the state is [1]"),
+                new Case("a queue that holds a value is not empty", "|e1| |d_|", "operation 1,", "[1]"),
                 new Case("a queue may be empty until an enqueue returns", """
                         |e1------|  |d1|
                           |d_|""", VALID),
@@ -180,7 +186,7 @@ final class LinearizabilityTableTest {
                         |a7@0-------|
                            |g0=7|""", VALID),
                 new Case("an entry changes", "|a7@0| |g0=8|", "read at 0 answered 8"),
-                new Case("the log ends where an entry is", "|a7@0| |g0=_|", "the state is a log of 1 that ends in 7"),
+                new Case("the log ends where an entry is", "|a7@0| |g0=_|", "operation 1,", "a log of 1 that ends in 7"),
                 new Case("an append without an answer takes an offset", "|a7@0| |a8@9? |a9@2| |g1=8|", VALID),
                 new Case("which of two appends without answers took the offset", """
                         |a7@9?
@@ -200,8 +206,7 @@ final class LinearizabilityTableTest {
                         """
                         |+0|
                               |+1|""",
-                        "acquire by 1 (process 1, operation 1, 0.006 s to 0.009 s) is impossible in any"
-                                + " order; after all operations that completed before it, the state is held by 0"),
+                        "acquire by 1 (process 1, operation 1, 0.006 s to 0.009 s)", "held by 0"),
                 new Case("an acquire waits for the release", """
                         |+0| |r0-----|
                                |+1|""", VALID),
@@ -211,7 +216,7 @@ final class LinearizabilityTableTest {
                 new Case("an acquire without an answer need not have happened", """
                         |+0?
                               |+1|""", VALID),
-                new Case("who does not hold the lock releases it", "|r0|", "the state is free"),
+                new Case("who does not hold the lock releases it", "|r0|", "operation 0,", "free"),
                 new Case("another holder's lock is released", """
                         |+0|
                               |r1|""", "release by 1"));
@@ -253,6 +258,7 @@ final class LinearizabilityTableTest {
         var expected = drawn.blame().equals(VALID) ? Validity.VALID : Validity.INVALID;
         assertThat(result.validity()).as(result.sentence()).isEqualTo(expected);
         assertThat(result.sentence()).contains(drawn.blame());
+if (!drawn.state().isEmpty()) { assertThat(result.details()).containsEntry("states", List.of(drawn.state())); }
     }
 
     private static Meaning<RegisterModel.Input<Long>, RegisterModel.Output<Long>> register(String text) {

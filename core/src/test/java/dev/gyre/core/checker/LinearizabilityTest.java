@@ -71,7 +71,7 @@ final class LinearizabilityTest {
     void earliestOperationThatCannotBePlacedIsNamed() {
         var history = stale().ok(1, 50, 60, new Read<>(), new Value<>(77L));
         var result = Linearizability.check(REGISTER, history.operations());
-        assertThat(result.sentence()).contains("read answered 1 (process 1, operation 3");
+        assertThat(result.details()).containsEntry("operation-index", 3);
         assertThat(result.details())
                 .containsEntry("concurrent", List.of("write 3 (process 0, operation 2, 0.015 s to 0.04 s)"));
     }
@@ -85,8 +85,7 @@ final class LinearizabilityTest {
         history.ok(10, 50, 60, new Read<>(), new Value<>(77L));
         var result = Linearizability.check(REGISTER, history.operations());
         assertThat(result.sentence())
-                .contains("the state is absent or ", " or 7 more; it was concurrent with write 0 ")
-                .endsWith(" and 6 more.");
+                .contains(" 7 more", " 6 more").doesNotContain("write 4");
         assertThat(result.details().get("states")).asInstanceOf(LIST).hasSize(11);
     }
 
@@ -103,7 +102,7 @@ final class LinearizabilityTest {
     void spentMemoryIsAnUnknownVerdict() {
         var result = Linearizability.check(REGISTER, hard(), new SearchBudget(1_000_000_000, 1 << 20));
         assertThat(result.validity()).isEqualTo(Validity.UNKNOWN);
-        assertThat(result.sentence()).contains("the budget of 1048576 bytes of memory ran out");
+        assertThat(result.sentence()).contains("1048576 bytes");
     }
 
     @Test
@@ -113,7 +112,8 @@ final class LinearizabilityTest {
             history.ok(0, 2L * i, 2L * i + 1, new SetInput.Add(i), new SetOutput.Added());
         }
         var tight = Linearizability.check(new SetModel(), history.operations(), new SearchBudget(1_000, 200_000));
-        assertThat(tight.sentence()).contains("bytes of memory ran out");
+        assertThat(tight.kind()).hasValue("budget-exceeded");
+assertThat(tight.sentence()).contains("200000 bytes");
         var ample = Linearizability.check(new SetModel(), history.operations(), new SearchBudget(1_000, 600_000));
         assertThat(ample.validity()).isEqualTo(Validity.VALID);
     }

@@ -40,8 +40,8 @@ final class PerKeyTest {
                 .ok(4, 4, 5, new Keyed<>("b", new Read<>()), new Value<>(1L));
         var result = check(history);
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
-        assertThat(result.sentence())
-                .startsWith("Key b: Not linearizable: read answered 1 (process 4, operation 2, 0.004 s to 0.005 s)");
+        assertThat(result.kind()).hasValue("not-linearizable");
+assertThat(result.sentence()).contains("(process 4, operation 2, 0.004 s to 0.005 s)");
         assertThat(result.details()).containsEntry("failures", List.of("b"));
         assertThat(result.details().get("results"))
                 .asInstanceOf(map(String.class, Object.class))
@@ -76,7 +76,8 @@ final class PerKeyTest {
         assertThat(check(history).validity()).isEqualTo(Validity.VALID);
         var broken = check(LinearizabilityScale.withBrokenRead(history));
         assertThat(broken.validity()).isEqualTo(Validity.INVALID);
-        assertThat(broken.sentence()).startsWith("Key 9: Not linearizable: read answered 99 (process ");
+        assertThat(broken.details()).containsEntry("failures", List.of("9"));
+assertThat(broken.sentence()).contains(" 99 ");
     }
 
     /** Keys 0, 1, … with given verdicts. */

@@ -28,8 +28,8 @@ final class UniqueIdsCheckerTest {
     void repeatedIdIsNamedWithBothOperations() {
         var result = check("\"a\"", "\"b\"", "\"a\"");
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
-        assertThat(result.sentence())
-                .isEqualTo("Id \"a\" was returned twice: (process 0, operation 0, 0 s to 0.001 s) and"
+        assertThat(result.kind()).hasValue("duplicate-id");
+assertThat(result.sentence()).isEqualTo("Id \"a\" was returned twice: (process 0, operation 0, 0 s to 0.001 s) and"
                         + " (process 2, operation 2, 0.002 s to 0.003 s).");
     }
 
@@ -43,7 +43,7 @@ final class UniqueIdsCheckerTest {
 
     @Test
     void soonestRepetitionIsNamed() {
-        assertThat(check("1", "2", "2", "1").sentence()).startsWith("Id 2 was returned twice");
+        assertThat(check("1", "2", "2", "1").sentence()).contains(" 2 ", "operation 1,", "operation 2,").doesNotContain("operation 3,");
     }
 
     @Test

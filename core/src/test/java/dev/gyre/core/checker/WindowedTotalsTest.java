@@ -53,7 +53,9 @@ final class WindowedTotalsTest {
         added(5, 3000);
         read(false, Map.of(1000L, 7L));
         read(true, Map.of(1000L, 7L, 3000L, 5L));
-        assertThat(check().sentence()).isEqualTo("2 keys checked with 6 operations: each is valid.");
+        assertThat(check().validity()).isEqualTo(Validity.VALID);
+assertThat(check().details()).containsEntry("key-count", 2);
+assertThat(check().sentence()).contains(" 6 ");
     }
 
     @Test

@@ -29,7 +29,7 @@ final class InventedValues {
                             + (result.validity() == Validity.INVALID ? "" : " Maelstrom does not check this.");
                     var details = new LinkedHashMap<>(result.details());
                     details.remove("warning"); // it says that such a read is allowed
-                    return new CheckResult(Validity.INVALID, sentence, details);
+                    return CheckResult.invalid("unwritten-read", sentence, details);
                 }
             }
         }

@@ -47,7 +47,7 @@ record VerdictBuilder<M>(
         var details = new LinkedHashMap<String, Object>();
         details.put("transaction-count", transactions.size() + transactions.failed());
         String sentence = "The history cannot be checked: " + repeated + ", so its writer is ambiguous.";
-        return new CheckResult(Validity.UNKNOWN, sentence, details);
+        return CheckResult.unknown("ambiguous-history", sentence, details);
     }
 
     /** Searches {@code dependencies} for cycles and returns the result. */
@@ -63,26 +63,25 @@ record VerdictBuilder<M>(
         details.put("rw-count", graph.count(Relation.RW));
         dependencies.addDetails(details);
         if (!bad.isEmpty()) {
-            return new CheckResult(Validity.INVALID, invalidSentence(bad), details);
+            return CheckResult.invalid(bad.iterator().next().label(), invalidSentence(bad), details);
         }
         if (transactions.okCount() == 0) {
-            return new CheckResult(
-                    Validity.UNKNOWN, "No transaction succeeded, so " + asked() + " cannot be checked.", details);
+            return CheckResult.unknown("nothing-observed", "No transaction succeeded, so " + asked() + " cannot be checked.", details);
         }
         if (seen == Seen.PART) {
             String sentence = "Gave up: the history has more dependencies between transactions than the budget allows,"
                     + " and those examined show nothing that " + asked() + " forbids.";
-            return new CheckResult(Validity.UNKNOWN, sentence, details);
+            return CheckResult.unknown("budget-exceeded", sentence, details);
         }
         if (seen == Seen.UNDECIDED) {
             String sentence = "Gave up: no read shows in which order some values were written, and there are too many"
                     + " orders to try them all. The known dependencies show nothing that " + asked() + " forbids.";
-            return new CheckResult(Validity.UNKNOWN, sentence, details);
+            return CheckResult.unknown("budget-exceeded", sentence, details);
         }
         if (seen == Seen.NOTHING) {
             String sentence = "The history cannot be checked: its " + transactions.size() + " transactions ("
                     + transactions.okCount() + " successful) have no observable dependencies on each other.";
-            return new CheckResult(Validity.UNKNOWN, sentence, details);
+            return CheckResult.unknown("no-dependencies", sentence, details);
         }
         String extra = also.isEmpty() ? "" : "; allowed anomalies found: " + String.join(", ", list(also));
         String sentence = transactions.size() + " transactions (" + transactions.okCount()

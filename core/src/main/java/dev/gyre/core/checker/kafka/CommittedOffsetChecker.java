@@ -39,9 +39,13 @@ public final class CommittedOffsetChecker {
     /** The part of a commit that concerns one key. */
     private record Commit(Operation<?, ?> operation, long offset) {}
 
+private record Violation(String kind, String text) {
+String sentence() { return text + " (" + kind + ")."; }
+}
+
     private final Map<String, List<Commit>> commits = new HashMap<>();
     private final FinalReads<KafkaRequest, KafkaReply> finalLists;
-    private final List<String> violations = new ArrayList<>();
+    private final List<Violation> violations = new ArrayList<>();
 
     private CommittedOffsetChecker(FinalReads<KafkaRequest, KafkaReply> finalLists) {
         this.finalLists = finalLists;
@@ -85,9 +89,9 @@ public final class CommittedOffsetChecker {
                 .filter(commit -> commit.operation.invokedNanos() <= list.completedNanos())
                 .toList();
         if (listed != null && listed > 0 && begun.stream().allMatch(commit -> commit.offset < listed)) {
-            violations.add("A list of committed offsets " + ReportPhrases.where(list) + " returned offset " + listed
+            violations.add(new Violation("uncommitted-offset", "A list of committed offsets " + ReportPhrases.where(list) + " returned offset " + listed
                     + " for key " + key + ", but no client had committed that offset or a higher one"
-                    + " (uncommitted-offset).");
+                    ));
         } else if (isFinal) {
             checkFinal(list, key, listed, begun);
         }
@@ -108,20 +112,20 @@ public final class CommittedOffsetChecker {
                                 || commit.operation.completedNanos() >= latest.operation.invokedNanos())
                         .anyMatch(commit -> commit.offset <= listed);
         if (!isExplained) {
-            violations.add("A final list of committed offsets " + ReportPhrases.where(list) + " returned "
+            violations.add(new Violation("lost-commit", "A final list of committed offsets " + ReportPhrases.where(list) + " returned "
                     + (listed == null ? "no offset" : "offset " + listed) + " for key " + key
                     + ", although the commit of offset " + latest.offset + " was acknowledged "
-                    + ReportPhrases.where(latest.operation) + " (lost-commit).");
+                    + ReportPhrases.where(latest.operation) ));
         }
     }
 
     private CheckResult result(int lists) {
         var details = new LinkedHashMap<String, Object>();
         details.put("list-count", lists);
-        details.put("offset-errors", violations.stream().limit(LISTED_MAX).toList());
+        details.put("offset-errors", violations.stream().limit(LISTED_MAX).map(Violation::sentence).toList());
         details.put("offset-error-count", violations.size());
         if (!violations.isEmpty()) {
-            return new CheckResult(Validity.INVALID, violations.getFirst(), details);
+            return CheckResult.invalid(violations.getFirst().kind, violations.getFirst().sentence(), details);
         }
         String sentence =
                 ReportPhrases.count(lists, "list of offsets agrees", "lists of offsets agree") + " with the commits.";

@@ -21,7 +21,10 @@ final class KafkaAnomalyCollector {
     private final Map<KafkaAnomaly, List<String>> descriptions = new EnumMap<>(KafkaAnomaly.class);
     private final Map<KafkaAnomaly, Integer> counts = new EnumMap<>(KafkaAnomaly.class);
 
-    /** Records an anomaly. {@code text} is a sentence without a full stop. */
+    /** The reason for an unknown verdict. */
+record Doubt(String kind, String sentence) {}
+
+/** Records an anomaly. {@code text} is a sentence without a full stop. */
     void add(KafkaAnomaly type, String text) {
         counts.merge(type, 1, Integer::sum);
         var texts = descriptions.computeIfAbsent(type, t -> new ArrayList<>());
@@ -37,7 +40,7 @@ final class KafkaAnomalyCollector {
      * @param seen statistics to add to the details
      * @param open the reason why the verdict is unknown even without anomalies, if there is one
      */
-    CheckResult verdict(Set<KafkaAnomaly> allowed, SequencedMap<String, Object> seen, Optional<String> open) {
+    CheckResult verdict(Set<KafkaAnomaly> allowed, SequencedMap<String, Object> seen, Optional<Doubt> open) {
         var bad = EnumSet.noneOf(KafkaAnomaly.class);
         bad.addAll(descriptions.keySet());
         bad.removeAll(allowed);
@@ -56,10 +59,10 @@ final class KafkaAnomalyCollector {
         if (!bad.isEmpty()) {
             var worst = bad.iterator().next();
             String text = descriptions.getOrDefault(worst, List.of()).getFirst();
-            return new CheckResult(Validity.INVALID, text + " (" + worst.label() + ").", details);
+            return CheckResult.invalid(worst.label(), text + " (" + worst.label() + ").", details);
         }
         if (open.isPresent()) {
-            return new CheckResult(Validity.UNKNOWN, open.get(), details);
+            return CheckResult.unknown(open.get().kind, open.get().sentence, details);
         }
         String sentence = "Checked " + seen.getOrDefault("acknowledged-count", 0) + " acknowledged messages and "
                 + seen.getOrDefault("poll-count", 0) + " polls: each message was polled, in order and at one offset.";

@@ -1,5 +1,6 @@
 package dev.gyre.core.checker.kafka;
 
+import dev.gyre.core.checker.kafka.KafkaAnomalyCollector.Doubt;
 import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.history.Operation;
@@ -92,7 +93,7 @@ public final class KafkaChecker {
         if (taken.repeated().isPresent()) {
             String sentence = "The history cannot be checked: "
                     + taken.repeated().get() + ", so a poll cannot be matched to its send.";
-            return new CheckResult(Validity.UNKNOWN, sentence, seen);
+            return CheckResult.unknown("ambiguous-history", sentence, seen);
         }
         var logs = taken.logs().values();
         logs.forEach(log -> log.findAnomalies(findings));
@@ -105,12 +106,12 @@ public final class KafkaChecker {
         seen.put("acknowledged-count", acknowledged);
         seen.put("known-count", logs.stream().mapToInt(ObservedKafkaLog::size).sum());
         seen.put("poll-count", taken.polls());
-        Optional<String> open = Optional.empty();
+        Optional<Doubt> open = Optional.empty();
         if (cycles.full()) {
-            open = Optional.of("Gave up: more messages were polled than the budget of " + dependenciesMax
-                    + " allows, and those examined show no forbidden anomaly.");
+            open = Optional.of(new Doubt("budget-exceeded", "Gave up: more messages were polled than the budget of " + dependenciesMax
+                    + " allows, and those examined show no forbidden anomaly."));
         } else if (acknowledged + taken.polls() == 0) {
-            open = Optional.of("No send or poll succeeded, so the history cannot be checked.");
+            open = Optional.of(new Doubt("nothing-observed", "No send or poll succeeded, so the history cannot be checked."));
         }
         return findings.verdict(allowedIn(history), seen, open);
     }

@@ -27,7 +27,8 @@ record Case(String name, String model, String history, List<String> anomalies, S
     void verify(CheckResult result) {
         assertThat(result.details().get("anomaly-types")).as(result.sentence()).isEqualTo(anomalies);
         assertThat(result.validity()).isEqualTo(anomalies.isEmpty() ? Validity.VALID : Validity.INVALID);
-        assertThat(result.sentence()).contains(reason);
+        assertThat(result.kind()).isEqualTo(anomalies.stream().findFirst());
+assertThat(result.sentence()).contains(reason);
     }
 
     @Override

@@ -39,7 +39,7 @@ final class ListAppendCheckerTest {
         var history = Script.lists("p0 0-1 ok a x 1\np1 2-3 ok a x 2");
         var result = new ListAppendChecker(Set.of(ConsistencyModel.STRICT_SERIALIZABLE)).check(history);
         assertThat(result.validity()).isEqualTo(Validity.UNKNOWN);
-        assertThat(result.sentence()).contains("have no observable dependencies on each other");
+        assertThat(result.kind()).hasValue("no-dependencies");
     }
 
     @Test
