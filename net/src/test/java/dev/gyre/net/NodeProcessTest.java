@@ -138,7 +138,7 @@ class NodeProcessTest {
         var process = start(folder, "--listen", "here");
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
-        assertThat(output).startsWith("error: --listen: an address must be host:port");
+        assertThat(output).startsWith("error: --listen: ").contains("\"here\"");
         assertThat(process.waitFor()).isEqualTo(2);
     }
 

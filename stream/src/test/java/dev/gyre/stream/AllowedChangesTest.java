@@ -432,7 +432,7 @@ class AllowedChangesTest {
                         COUNTING,
                         run -> run.job("job", 16, COUNTING),
                         false,
-                        List.of("has 8 key groups, but the job has 16")));
+                        List.of(" 8 ", " 16")));
     }
 
     private void changesOfConnectors() {

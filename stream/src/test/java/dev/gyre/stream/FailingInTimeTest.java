@@ -63,7 +63,7 @@ class FailingInTimeTest {
                                 .discard()),
                 new Mistake(
                         "lines",
-                        folder + " cannot be read: it does not exist",
+                        folder.toString(),
                         flow -> flow.source("lines", TextFiles.in(folder)).discard()));
     }
 

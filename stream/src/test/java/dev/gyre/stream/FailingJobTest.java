@@ -333,7 +333,7 @@ class FailingJobTest {
         var flow = (Consumer<Job.Flow>)
                 each -> each.source("lines", TextFiles.in(folder)).discard();
         assertThatThrownBy(run(LocalJob.Settings.workers(1), flow))
-                .hasMessageContaining("\"lines\" has failed: " + file + " is not valid UTF-8 at offset 1")
+                .hasMessageContainingAll("\"lines\"", file.toString(), "UTF-8", " 1 ")
                 .hasRootCauseInstanceOf(StorageException.class);
     }
 

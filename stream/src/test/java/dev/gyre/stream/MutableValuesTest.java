@@ -200,6 +200,6 @@ class MutableValuesTest {
                                 .close())
                 .isInstanceOf(JobException.class)
                 .hasMessageContaining("\"words\"")
-                .hasMessageContaining("java.util.TreeSet has a comparator that this job has not registered");
+                .hasMessageContainingAll("java.util.TreeSet", "flow.comparator(");
     }
 }

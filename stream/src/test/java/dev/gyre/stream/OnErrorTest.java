@@ -268,6 +268,6 @@ class OnErrorTest {
                         .onError()
                         .entries()
                         .discard()))
-                .hasMessageContaining("entries has no function that could fail");
+                .hasMessageContainingAll("onError(", " entries ");
     }
 }

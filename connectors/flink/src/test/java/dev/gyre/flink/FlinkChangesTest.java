@@ -259,7 +259,7 @@ class FlinkChangesTest {
 
     @Test
     void keyThatWouldHaveToMoveIsRefused() throws Exception {
-        assertThat(refusal(Change.KEY_COMPONENT_ADDED)).contains("\"count\"", "cannot move it");
+        assertThat(refusal(Change.KEY_COMPONENT_ADDED)).contains("\"count\"", "flow.dropState(\"count\")");
     }
 
     @Test

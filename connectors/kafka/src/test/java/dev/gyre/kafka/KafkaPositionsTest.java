@@ -222,7 +222,7 @@ class KafkaPositionsTest {
         var topic = new TestTopic(TestTopic.servers(), "created-late", 1);
         var job = Job.named("j", flow -> flow.source("in", topic.source()).discard());
         assertThatThrownBy(() -> LocalJob.start(job, LocalJob.Settings.workers(1)))
-                .hasMessageContaining("no such topic");
+                .hasMessageContaining("created-late");
 
         topic.create(Map.of());
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {

@@ -238,7 +238,7 @@ class ParquetTest {
             assertThat(kit.run()).hasSize(128);
             assertThat(kit.rejected()).singleElement().satisfies(failed -> {
                 assertThat(failed.record().origin()).startsWith("row 129 of " + folder);
-                assertThat(failed.exception()).hasMessageContaining("128 is out of the range of Byte");
+                assertThat(failed.exception()).hasMessageContainingAll("128", "Byte");
             });
         }
         assertThatThrownBy(() -> read(Other.class))

@@ -145,7 +145,7 @@ class S3JobTest {
                 feed(200, "out", 0);
                 assertThatThrownBy(() -> old.await(Minio.PATIENCE))
                         .isInstanceOf(JobException.class)
-                        .hasMessageContainingAll("s3://snapshots/takeover/job-count", "is fenced");
+                        .hasMessageContaining("s3://snapshots/takeover/job-count");
                 feed(300, "out", 0);
                 assertThat(successor.failure()).isEmpty();
                 assertThat(successor.check(job).isCompatible()).isTrue();

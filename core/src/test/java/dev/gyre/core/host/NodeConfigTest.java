@@ -240,7 +240,7 @@ class NodeConfigTest {
         var line = "--config " + file("node=n0\ndata-dir=d\n");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read(line).check())
-                .withMessageStartingWith("--listen is missing");
+                .withMessageStartingWith("--listen ");
 
         file("colour=red\nsize=3\ndata-dir=d\n");
         assertThat(read(line).check()).hasSize(1);

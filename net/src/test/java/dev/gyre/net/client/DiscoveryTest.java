@@ -276,8 +276,7 @@ class DiscoveryTest {
             assertThat(servedBy(client, new Write("n0"))).isEqualTo("n0");
             node("n0").close();
             await().atMost(TIMEOUT)
-                    .until(() ->
-                            client.ask(new Read("n9"), BRIEF).join().toString().contains("is n9, not n1"));
+                    .untilAsserted(() -> assertThat(client.ask(new Read("n9"), BRIEF).join()).isInstanceOf(Outcome.Failed.class).asString().contains("n9", "n1"));
         }
     }
 

@@ -119,20 +119,17 @@ class TlsTest {
                     .map(one -> one.call(new Msg.Ask("n0", "hello"), Duration.ofSeconds(1)))
                     .toList();
             assertThat(calls).extracting(CompletableFuture::join).allMatch(Outcome.Unknown.class::isInstance);
-            await().until(
-                            log::text,
-                            text -> text.contains("requires TLS")
-                                    && (text.contains("TLS: ") || text.contains("no certificate")));
+            await().untilAsserted(() -> assertThat(log.text().lines())
+.filteredOn(line -> line.contains("n0 refused the connection from "))
+.anyMatch(line -> line.contains("the peer claims to be n2, but its certificate is for [n1"))
+.anyMatch(line -> line.contains("n0 requires TLS, but the connection is unencrypted"))
+.anyMatch(line -> line.contains("TLS: ") || line.contains("claims to be n1, but has no certificate")));
             assertThat(node.status().peers()).isEmpty();
         }
         var lines = log.text().lines().toList();
         // No exception is logged with its trace. A slow step on a busy machine may be logged with its stack.
         assertThat(lines).noneMatch(line -> line.matches("(Caused by: )?(javax?|io\\.netty)\\.[\\w.$]*Exception.*"));
-        assertThat(lines)
-                .filteredOn(line -> line.contains("n0 refused the connection from "))
-                .anyMatch(line -> line.contains("the peer claims to be n2, but its certificate is for [n1"))
-                .anyMatch(line -> line.contains("n0 requires TLS, but the connection is unencrypted"))
-                .anyMatch(line -> line.contains("TLS: ") || line.contains("claims to be n1, but has no certificate"));
+        
     }
 
     @Test
@@ -141,7 +138,7 @@ class TlsTest {
         assertThat(ask(OTHER_AUTHORITY, Duration.ofMillis(500))).isNotInstanceOf(Outcome.Ok.class);
         try (var plain = new LineClient(node.address())) {
             assertThat(plain.ask("{\"type\":\"echo\",\"echo\":\"a\",\"msg_id\":1}"))
-                    .contains("\"in_reply_to\":1", "accepts only TLS");
+                    .contains("\"in_reply_to\":1", "\"type\":\"error\"", "--tls-ca");
             assertThat(plain.isClosedByNode()).isTrue();
         }
     }
@@ -225,7 +222,7 @@ class TlsTest {
             assertThat(secureProbe.http("GET /health/ready", "", "")).startsWith("HTTP/1.1 200");
             assertThat(plain.http("GET /status", "", ""))
                     .startsWith("HTTP/1.1 400")
-                    .contains("use https://");
+                    .contains("https://");
         }
     }
 }

@@ -28,7 +28,8 @@ final class ScenarioText {
                 "becomes " + role + " in term " + term + ", leader " + leader.orElse("unknown");
             case Notice.MembershipChanged(var index, var membership) -> "uses members " + members(membership);
             case Notice.MembershipSettled(var index, var membership) -> "settles on members " + members(membership);
-            default -> notice.toString();
+            case Notice.TransferAborted aborted -> "aborts the transfer to " + aborted.target();
+default -> notice.toString();
         };
     }
 

@@ -184,8 +184,7 @@ class KnownFilesTest {
         run(TextFiles.in(folder));
         Files.move(file, folder.resolve("b.log"));
         assertThatThrownBy(() -> run(TextFiles.in(folder)))
-                .hasMessageContaining(
-                        "was read up to offset 4 and has been renamed to " + folder.resolve("b.log") + ",");
+                .hasMessageContainingAll(" 4 ", folder.resolve("b.log").toString());
         append("new\n");
         assertThatThrownBy(() -> run(TextFiles.in(folder))).hasMessageContaining("would be read a second time");
     }

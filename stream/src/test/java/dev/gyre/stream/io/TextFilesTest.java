@@ -155,7 +155,7 @@ class TextFilesTest {
         kit.run();
         Files.writeString(file, "new\n");
         assertThatThrownBy(kit::step)
-                .hasMessageStartingWith(file + " was read up to offset 13, but now has only 4 bytes");
+                .hasMessageStartingWith(file.toString()).hasMessageContainingAll(" 13", " 4 ");
     }
 
     @Test
@@ -166,7 +166,7 @@ class TextFilesTest {
             partition.poll(new Receiver(new ArrayList<>()), 10);
             Files.writeString(file, "new\n");
             assertThatThrownBy(() -> partition.poll(new Receiver(new ArrayList<>()), 10))
-                    .hasMessageContaining("read up to offset 13, but now has only 4 bytes");
+                    .hasMessageContainingAll(file.toString(), " 13", " 4 ");
         }
     }
 

@@ -168,7 +168,7 @@ class RangeQueryTest {
     @Test
     void mistakesAreExplained() {
         assertThatThrownBy(() -> keys("rows", KeyRange.all().from(7)))
-                .hasMessageContaining("whose keys are of type Long");
+                .hasMessageContainingAll(" 7 ", "Long", "Integer");
         assertThatThrownBy(() -> keys("map", KeyRange.all())).hasMessageContaining("query one key at a time");
         assertThatThrownBy(() -> KeyRange.all().limit(0)).hasMessageContaining("from 1 to 100000");
         for (var range : List.of("{\"limit\":1e9}", "{\"form\":1}", "{\"to\":\"a\",\"before\":\"b\"}", "7")) {

@@ -166,7 +166,7 @@ class ObjectStoreStateMachineTest {
         begin(5, "a", 5_000);
         var refused = error(apply(6, new SnapshotStoreLogEntry.Begin(1, "b", 1_000, CHUNK, BOUND)));
         assertThat(refused.code()).isEqualTo(ErrorCode.TEMPORARILY_UNAVAILABLE);
-        assertThat(refused.text()).contains("8456 bytes, 8456 of them in unfinished uploads");
+        assertThat(refused.text()).containsSubsequence(" 8456 ", " 8456 ");
         assertThat(apply(7, new SnapshotStoreLogEntry.Begin(1, "b", 1_000, CHUNK, 2 * BOUND)))
                 .isEqualTo(new Outcome.Ok<>(7L));
     }
@@ -201,7 +201,9 @@ class ObjectStoreStateMachineTest {
         var piece = table.sealed().iterator().next().chunks().get(3);
         assertThat(piece).isNotNull();
         piece.array()[piece.from() + 40] ^= 4;
-        assertThat(error(table.get("a")).text()).isEqualTo("a is damaged at offset 300: checksum mismatch in a chunk");
+        var damage = error(table.get("a"));
+assertThat(damage.code()).isEqualTo(SnapshotStore.DAMAGED);
+assertThat(damage.text()).containsPattern("\\b300\\b");
         assertThat(table.read("a", 0, 300).orThrow()).hasSize(300);
         var chunk = codec.encode(chunks(5, random(100)).getFirst());
         chunk[SnapshotStoreLogEntryCodec.CHUNK_HEAD + 50] ^= 1;

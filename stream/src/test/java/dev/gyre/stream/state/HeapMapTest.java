@@ -81,6 +81,6 @@ class HeapMapTest {
     @Test
     void firstKeyIsCheckedToo() {
         assertThatThrownBy(() -> new HeapMap(new int[0], 0))
-                .hasMessageContaining("cannot be used as a key of map state");
+                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining(int[].class.getName());
     }
 }
