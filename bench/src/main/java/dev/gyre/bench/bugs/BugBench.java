@@ -2,43 +2,76 @@ package dev.gyre.bench.bugs;
 
 import dev.gyre.bench.AbstractBenchCommand;
 import dev.gyre.bench.Scratch;
-import dev.gyre.bench.bugs.Verdict.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import org.jspecify.annotations.Nullable;
+import java.util.TreeSet;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The {@code bench/run bugs} benchmark. Measures how many seeds and seconds {@code maelstrom simulate} needs to find
- * each planted bug, with its default settings and all faults. The exit code is 1 if a run ends in an error or a control
+ * The {@code bench/run bugs} benchmark. Measures how much CPU time {@code maelstrom simulate} needs to find each
+ * planted bug, with its default settings and all faults. The exit code is 1 if a run ends in an error or a control
  * fails. A bug that is not found is a result, and does not affect the exit code.
  */
 @Command(
         name = "bench/run bugs",
-        description = "Prints the seeds and seconds that maelstrom simulate needs on one core to find each planted bug."
+        description = "Prints the CPU seconds that maelstrom simulate needs on one core to find each planted bug."
                 + " Arguments after -- are passed on to simulate.")
 public final class BugBench extends AbstractBenchCommand {
     private static final Path CLASSES = Path.of("bench", "target", "classes");
+    private static final Path SOURCES = Path.of("bench", "src", "main", "java");
+    private static final Path MAELSTROM = Path.of("maelstrom-bin", "maelstrom");
 
-    @Parameters(paramLabel = "NAME", description = "The bugs to run, by name or prefix. Default: all.")
+    @Parameters(paramLabel = "NAME", description = "The bugs to run, by name or prefix. Default: all of the sets.")
     private List<String> prefixes = new ArrayList<>();
+
+    @Option(
+            names = "--set",
+            paramLabel = "SET",
+            split = ",",
+            defaultValue = "old,tuning",
+            description = "The sets to run: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
+    private List<Subject.BugSet> sets = new ArrayList<>();
 
     @Option(names = "--controls", description = "Run the correct services instead, which must pass.")
     private boolean runsControls;
 
-    @Option(names = "--seed", paramLabel = "N", description = "The first seed. Default: that of simulate.")
-    private @Nullable Long firstSeed;
+    @Option(names = "--list", description = "Only print each bug's workload, service and faulty source lines.")
+    private boolean onlyLists;
 
-    @Option(names = "--limit", paramLabel = "S", description = "The seconds for each run. Default: ${DEFAULT-VALUE}.")
-    private int limitSeconds = 60;
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            split = ",",
+            defaultValue = "1,1000001,2000001",
+            description = "The starting seeds, each for one sweep. Default: ${DEFAULT-VALUE}.")
+    private List<Long> firstSeeds = new ArrayList<>();
+
+    @Option(
+            names = "--limit",
+            paramLabel = "S",
+            description = "The CPU seconds for each sweep, or real seconds for a control. Default: ${DEFAULT-VALUE}.")
+    private int limitSeconds = 30;
+
+    @Option(names = "--jobs", paramLabel = "N", description = "The sweeps at a time, each on its own core. Default: 1.")
+    private int jobs = 1;
+
+    @Option(
+            names = "--maelstrom",
+            paramLabel = "FILE",
+            description = "The launcher to measure, which must exec the JVM. Default: ${DEFAULT-VALUE}.")
+    private Path maelstrom = MAELSTROM;
 
     private final List<String> passedOn;
 
@@ -55,34 +88,85 @@ public final class BugBench extends AbstractBenchCommand {
     }
 
     @Override
-    public Integer call() throws IOException, InterruptedException {
+    public Integer call() throws IOException, InterruptedException, ExecutionException {
         var subjects = selectedSubjects();
-        var kinds = new LinkedHashMap<Workbench, List<Kind>>();
-        var workbenches = workbenches();
-        printRow(runsControls ? "control" : "bug", "version", "result", "seeds", "wall s", "CPU s", "verdict");
-        try (var scratch = new Scratch()) {
-            var classPath = copyBugClasses(scratch.next());
-            var limit = Duration.ofSeconds(limitSeconds);
+        if (onlyLists) {
+            list(subjects);
+            return 0;
+        }
+        var cores = Cores.pinningPrefixes();
+        if (jobs < 1 || jobs > cores.size()) {
+            throw usageError("--jobs must be from 1 to " + cores.size() + ", the number of cores, but was " + jobs);
+        }
+        if (limitSeconds < 1) {
+            throw usageError("--limit must be at least 1, but was " + limitSeconds);
+        }
+        var trials = new ArrayList<Scoreboard.Trial>();
+        for (long seed : new TreeSet<>(firstSeeds)) {
             for (var subject : subjects) {
-                for (var workbench : workbenches) {
-                    var result = workbench.simulate(subject, classPath, flags(), limit, scratch.next());
-                    print(subject, workbench, result);
-                    kinds.computeIfAbsent(workbench, first -> new ArrayList<>())
-                            .add(result.verdict().kind());
-                }
+                workbenches().forEach(workbench -> trials.add(new Scoreboard.Trial(workbench, subject, seed)));
             }
         }
-        System.out.println();
-        kinds.forEach(this::printTotal);
-        return kinds.values().stream().flatMap(List::stream).anyMatch(this::isUnexpected) ? 1 : 0;
+        var scoreboard = run(trials, new LinkedBlockingQueue<>(cores.reversed().subList(0, jobs)));
+        scoreboard.printTables();
+        return scoreboard.hasUnexpectedResult() ? 1 : 0;
+    }
+
+    private Scoreboard run(List<Scoreboard.Trial> trials, BlockingQueue<List<String>> freeCores)
+            throws IOException, InterruptedException, ExecutionException {
+        var scoreboard = new Scoreboard(trials);
+        var limit = Duration.ofSeconds(limitSeconds);
+        try (var scratch = new Scratch();
+                var pool = Executors.newFixedThreadPool(jobs)) {
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(pool)));
+            var classPath = copyBugClasses(scratch.next());
+            var sweeps = new ArrayList<Future<?>>();
+            for (var trial : trials) {
+                var flags = new ArrayList<>(passedOn);
+                flags.addAll(List.of("--class-path=" + classPath, "--seed=" + trial.firstSeed()));
+                var folder = scratch.next();
+                sweeps.add(pool.submit(() -> {
+                    var core = freeCores.remove();
+                    try {
+                        scoreboard.add(trial, trial.workbench().simulate(trial.subject(), core, flags, limit, folder));
+                        return trial;
+                    } finally {
+                        freeCores.add(core);
+                    }
+                }));
+            }
+            for (var sweep : sweeps) {
+                sweep.get();
+            }
+        }
+        return scoreboard;
+    }
+
+    /** Interrupts the sweeps and waits for them, so that their processes do not outlive this one. */
+    private static void stop(ExecutorService pool) {
+        pool.shutdownNow();
+        pool.close();
+    }
+
+    private static void list(List<Subject> subjects) throws IOException {
+        for (var subject : subjects) {
+            System.out.printf(
+                    "%-40s %-16s %-46s %s%n",
+                    subject.name(),
+                    subject.family().workload(),
+                    subject.service().getName(),
+                    String.join(" ", subject.faultyLines(SOURCES)));
+        }
     }
 
     private List<Subject> selectedSubjects() {
-        var all = runsControls ? Subject.controls() : Subject.bugs();
+        var catalogue = runsControls ? Subject.controls() : Subject.bugs();
+        var all = catalogue.stream().filter(subject -> sets.contains(subject.family().set())).toList();
         var names = all.stream().map(Subject::name).toList();
         for (var prefix : prefixes) {
             if (names.stream().noneMatch(name -> name.startsWith(prefix))) {
-                throw usageError("No name starts with \"" + prefix + "\". Choose from " + String.join(", ", names));
+                throw usageError("No name in the sets " + sets + " starts with \"" + prefix
+                        + "\". Use --set, or choose from " + String.join(", ", names));
             }
         }
         return all.stream()
@@ -91,21 +175,13 @@ public final class BugBench extends AbstractBenchCommand {
     }
 
     /** Returns the version that {@code bench/run --beside} has named, if any, and then the working tree. */
-    private static List<Workbench> workbenches() {
-        var today = new Workbench("today", Path.of(""));
+    private List<Workbench> workbenches() {
+        var today = new Workbench("today", maelstrom);
         var baseline = System.getProperty("gyre.baseline");
         var checkout = System.getProperty("gyre.baseline.checkout");
         return baseline == null || checkout == null
                 ? List.of(today)
-                : List.of(new Workbench(baseline, Path.of(checkout)), today);
-    }
-
-    private List<String> flags() {
-        var flags = new ArrayList<>(passedOn);
-        if (firstSeed != null) {
-            flags.add("--seed=" + firstSeed);
-        }
-        return flags;
+                : List.of(new Workbench(baseline, Path.of(checkout).resolve(MAELSTROM)), today);
     }
 
     /** Copies the subpackages of this package to a folder, and returns it as a class path with nothing else on it. */
@@ -119,42 +195,5 @@ public final class BugBench extends AbstractBenchCommand {
             }
         }
         return classPath.toAbsolutePath();
-    }
-
-    private boolean isUnexpected(Kind kind) {
-        return kind == Kind.ERROR || (runsControls && kind == Kind.FAILED);
-    }
-
-    private void print(Subject subject, Workbench workbench, Workbench.Result result) {
-        var verdict = result.verdict();
-        var outcome = switch (verdict.kind()) {
-            case FAILED -> runsControls ? "FAILED" : "found";
-            case PASSED, TIMED_OUT -> runsControls ? "passed" : "not found";
-            case ERROR -> "ERROR";
-        };
-        var seeds = switch (verdict.kind()) {
-            case FAILED, PASSED -> Long.toString(verdict.seeds());
-            case TIMED_OUT -> verdict.seeds() + "+";
-            case ERROR -> "-";
-        };
-        var cpu = result.cpu().isZero() ? "-" : seconds(result.cpu());
-        printRow(subject.name(), workbench.name(), outcome, seeds, seconds(result.wall()), cpu, verdict.text());
-    }
-
-    private void printTotal(Workbench workbench, List<Kind> kinds) {
-        long failed = kinds.stream().filter(Kind.FAILED::equals).count();
-        long errors = kinds.stream().filter(Kind.ERROR::equals).count();
-        var total = runsControls ? "passed " + (kinds.size() - failed - errors) : "found " + failed;
-        System.out.println(
-                workbench.name() + ": " + total + " of " + kinds.size() + (errors == 0 ? "" : "; errors: " + errors));
-    }
-
-    private static void printRow(Object... cells) {
-        var row = String.format(Locale.ROOT, "%-34s %-9s %-10s %6s %7s %7s  %.80s", cells);
-        System.out.println(row.stripTrailing());
-    }
-
-    private static String seconds(Duration duration) {
-        return String.format(Locale.ROOT, "%.1f", duration.toMillis() / 1e3);
     }
 }

@@ -8,44 +8,99 @@ import dev.gyre.bench.bugs.ids.IdsBug;
 import dev.gyre.bench.bugs.ids.IdsNode;
 import dev.gyre.bench.bugs.log.LogBug;
 import dev.gyre.bench.bugs.log.LogNode;
+import dev.gyre.bench.bugs.paxos.PaxosBug;
+import dev.gyre.bench.bugs.paxos.PaxosNode;
+import dev.gyre.bench.bugs.percolator.PercolatorBug;
+import dev.gyre.bench.bugs.percolator.PercolatorNode;
 import dev.gyre.bench.bugs.raft.RaftBug;
 import dev.gyre.bench.bugs.raft.RaftNode;
 import dev.gyre.bench.bugs.support.PlantedBug;
+import dev.gyre.bench.bugs.twophase.TwoPhaseBug;
+import dev.gyre.bench.bugs.twophase.TwoPhaseNode;
 import dev.gyre.bench.bugs.txn.TxnBug;
 import dev.gyre.bench.bugs.txn.TxnNode;
+import dev.gyre.bench.bugs.vr.VrBug;
+import dev.gyre.bench.bugs.vr.VrNode;
 import dev.gyre.core.Service;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/**
- * A node to simulate: a service with one of its bugs, or without any as a control.
- *
- * @param name the name of the bug, or for a control the prefix of its service's bugs
- * @param arguments the arguments of the node
- */
-record Subject(String name, String workload, Class<? extends Service<?, ?>> service, List<String> arguments) {
-    private record Family(String workload, Class<? extends Service<?, ?>> service, Class<? extends Enum<?>> bugs) {}
+/** A node to simulate: a service with one of its bugs, or without any as a control. */
+record Subject(Family family, Optional<Enum<?>> bug) {
+    /** The parts of the benchmark. The search is never tuned with {@code HELD_OUT}. */
+    enum BugSet {
+        OLD,
+        TUNING,
+        HELD_OUT;
+
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    /** A service and its bugs. */
+    record Family(BugSet set, String workload, Class<? extends Service<?, ?>> service, Class<? extends Enum<?>> bugs) {}
 
     private static final List<Family> CATALOGUE = List.of(
-            new Family("lin-kv", RaftNode.class, RaftBug.class),
-            new Family("txn-list-append", TxnNode.class, TxnBug.class),
-            new Family("g-set", GossipNode.class, GossipBug.class),
-            new Family("pn-counter", CounterNode.class, CounterBug.class),
-            new Family("kafka", LogNode.class, LogBug.class),
-            new Family("unique-ids", IdsNode.class, IdsBug.class));
+            new Family(BugSet.OLD, "lin-kv", RaftNode.class, RaftBug.class),
+            new Family(BugSet.OLD, "txn-list-append", TxnNode.class, TxnBug.class),
+            new Family(BugSet.OLD, "g-set", GossipNode.class, GossipBug.class),
+            new Family(BugSet.OLD, "pn-counter", CounterNode.class, CounterBug.class),
+            new Family(BugSet.OLD, "kafka", LogNode.class, LogBug.class),
+            new Family(BugSet.OLD, "unique-ids", IdsNode.class, IdsBug.class),
+            new Family(BugSet.TUNING, "lin-kv", VrNode.class, VrBug.class),
+            new Family(BugSet.TUNING, "txn-list-append", PercolatorNode.class, PercolatorBug.class),
+            new Family(BugSet.HELD_OUT, "lin-kv", PaxosNode.class, PaxosBug.class),
+            new Family(BugSet.HELD_OUT, "txn-list-append", TwoPhaseNode.class, TwoPhaseBug.class));
 
     /** Returns one subject for each bug. */
     static List<Subject> bugs() {
         return CATALOGUE.stream()
-                .flatMap(family -> PlantedBug.namesOf(family.bugs()).stream()
-                        .map(bug -> new Subject(bug, family.workload(), family.service(), List.of(bug))))
+                .flatMap(family -> Stream.<Enum<?>>of(family.bugs().getEnumConstants())
+                        .map(bug -> new Subject(family, Optional.of(bug))))
                 .toList();
     }
 
     /** Returns one subject for each correct service. */
     static List<Subject> controls() {
-        return CATALOGUE.stream()
-                .map(family ->
-                        new Subject(PlantedBug.prefixOf(family.bugs()), family.workload(), family.service(), List.of()))
-                .toList();
+        return CATALOGUE.stream().map(family -> new Subject(family, Optional.empty())).toList();
+    }
+
+    /** Returns the name of the bug, or for a control the prefix of its service's bugs. */
+    String name() {
+        return bug.map(PlantedBug::nameOf).orElseGet(() -> PlantedBug.prefixOf(family.bugs()));
+    }
+
+    Class<? extends Service<?, ?>> service() {
+        return family.service();
+    }
+
+    /** Returns the arguments of the node. */
+    List<String> arguments() {
+        return bug.map(PlantedBug::nameOf).stream().toList();
+    }
+
+    /** Returns the lines that switch the bug on, such as {@code Leader.java:70}, given the root of the sources. */
+    List<String> faultyLines(Path sources) throws IOException {
+        var test = bug.map(planted -> "(" + family.bugs().getSimpleName() + "." + planted.name() + ")");
+        var found = new ArrayList<String>();
+        try (var files = Files.list(sources.resolve(service().getPackageName().replace('.', '/')))) {
+            for (var file : files.sorted().toList()) {
+                var lines = Files.readAllLines(file);
+                for (int i = 0; i < lines.size(); i++) {
+                    if (test.filter(lines.get(i)::contains).isPresent()) {
+                        found.add(file.getFileName() + ":" + (i + 1));
+                    }
+                }
+            }
+        }
+        return found;
     }
 }

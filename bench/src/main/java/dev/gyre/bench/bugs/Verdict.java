@@ -1,72 +1,64 @@
 package dev.gyre.bench.bugs;
 
-import java.util.List;
-import java.util.regex.Pattern;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * The result of one {@code maelstrom simulate}, as read from its exit code and output.
+ * The result of one {@code maelstrom simulate}, as read from its exit code and its store.
  *
- * @param seeds the number of seeds up to and including the first failure, or else of those that were tried
- * @param text the first line of the explanation, if there is one
+ * @param detail the failing seed and its failed checks, or the reason for an error
  */
-record Verdict(Kind kind, long seeds, String text) {
-    private static final Pattern FAILED = Pattern.compile("^Seed -?\\d+ failed(?:; the ([\\d,]+) seeds? before it)?");
-    private static final Pattern PASSED =
-            Pattern.compile("^([\\d,]+) seeds? passed(?:, ([\\d,]+) (?:was|were) inconclusive)?");
-    private static final Pattern PROGRESS = Pattern.compile("^([\\d,]+) (?:of [\\d,]+ )?seeds? passed");
+record Verdict(Kind kind, String detail) {
+    static final Verdict PASSED = new Verdict(Kind.PASSED, "");
+
+    private static final ObjectMapper MAPPER = new ObjectMapper();
 
     /** The ways in which a sweep ends. */
     enum Kind {
         /** A seed failed. */
         FAILED,
-        /** All seeds passed. */
+        /** No seed failed within the limit. */
         PASSED,
-        /** No seed failed within the time limit. The seeds are those of the last progress report. */
-        TIMED_OUT,
-        /** Anything else, such as a usage error or a verdict on the sweep as a whole. */
+        /** Anything else, such as a usage error or a failure that did not recur when it was recorded. */
         ERROR
     }
 
-    /** Interprets a command that has exited. */
-    static Verdict ofExit(int exitCode, List<String> stdout, List<String> stderr) {
-        if (stdout.stream().anyMatch(line -> line.contains("is not deterministic"))) {
-            return new Verdict(Kind.ERROR, 0, "two runs of one seed differ");
+    /** Returns the failure that is stored in the folder of a run, if there is one and it has been written in full. */
+    static Optional<Verdict> ofStoredRun(Path folder) throws IOException {
+        var results = read(folder.resolve("results.json"));
+        var flags = new ArrayList<String>();
+        read(folder.resolve("run.json")).path("flags").forEach(flag -> flags.add(flag.asText()));
+        if (!isInvalid(results) || !flags.contains("--seed")) {
+            return Optional.empty();
         }
-        for (int i = 0; i < stdout.size(); i++) {
-            var failed = FAILED.matcher(stdout.get(i));
-            if (exitCode == 1 && failed.find()) {
-                long before = failed.group(1) == null ? 0 : number(failed.group(1));
-                return new Verdict(Kind.FAILED, before + 1, startOfLastParagraph(stdout.subList(0, i)));
-            }
-            var passed = PASSED.matcher(stdout.get(i));
-            if (exitCode == 0 && passed.find()) {
-                long inconclusive = passed.group(2) == null ? 0 : number(passed.group(2));
-                return new Verdict(Kind.PASSED, number(passed.group(1)) + inconclusive, "");
-            }
-        }
-        var output = stdout.isEmpty() ? stderr : stdout;
-        return new Verdict(Kind.ERROR, 0, "exit code " + exitCode + (output.isEmpty() ? "" : ": " + output.getFirst()));
+        var checks = results.properties().stream()
+                .filter(check -> isInvalid(check.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        return Optional.of(new Verdict(Kind.FAILED, "seed " + flags.get(flags.indexOf("--seed") + 1) + " " + checks));
     }
 
-    /** Interprets a command that was stopped at the time limit. */
-    static Verdict ofTimeout(List<String> stderr) {
-        for (var line : stderr.reversed()) {
-            var progress = PROGRESS.matcher(line);
-            if (progress.find()) {
-                return new Verdict(Kind.TIMED_OUT, number(progress.group(1)), "stopped at the time limit");
-            }
+    /** Interprets a command that has exited without storing a failure. */
+    static Verdict ofExit(int exitCode, String output) {
+        return exitCode == 0 ? PASSED : new Verdict(Kind.ERROR, "exit code " + exitCode + "\n" + output.indent(4));
+    }
+
+    private static boolean isInvalid(JsonNode result) {
+        return result.path("valid?").asText().equals("false");
+    }
+
+    private static JsonNode read(Path file) throws IOException {
+        try {
+            return Files.exists(file) ? MAPPER.readTree(file.toFile()) : MAPPER.missingNode();
+        } catch (JsonProcessingException stillBeingWritten) {
+            return MAPPER.missingNode();
         }
-        return new Verdict(Kind.ERROR, 0, "no progress was reported within the time limit");
-    }
-
-    private static String startOfLastParagraph(List<String> lines) {
-        return lines.reversed().stream()
-                .dropWhile(String::isBlank)
-                .takeWhile(line -> !line.isBlank())
-                .reduce("", (later, earlier) -> earlier);
-    }
-
-    private static long number(String digits) {
-        return Long.parseLong(digits.replace(",", ""));
     }
 }

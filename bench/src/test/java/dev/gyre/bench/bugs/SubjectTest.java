@@ -6,7 +6,9 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
+import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +17,15 @@ import org.junit.jupiter.api.Test;
 
 class SubjectTest {
     @Test
-    void catalogueHasThirtyDistinctBugs() {
-        assertThat(Subject.bugs()).extracting(Subject::name).hasSize(30).doesNotHaveDuplicates();
+    void catalogueHasFiftyDistinctBugs() {
+        assertThat(Subject.bugs()).extracting(Subject::name).hasSize(50).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void everyBugHasAFaultyLine() throws IOException {
+        for (var subject : Subject.bugs()) {
+            assertThat(subject.faultyLines(Path.of("src/main/java"))).as(subject.name()).isNotEmpty();
+        }
     }
 
     @Test

@@ -85,7 +85,7 @@ public final class Journal<R> {
         }
     }
 
-    /** Replays the valid frames, and returns their total length. */
+    /** Replays and rewrites the valid frames, and returns their total length. */
     private int recover(Class<R> type, Consumer<R> replay) {
         var bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
         file.read(0, bytes);
@@ -105,6 +105,10 @@ public final class Journal<R> {
             lastChecksum = expected;
             validBytes = bytes.position();
             replay.accept(Json.decode(json, type));
+        }
+        if (validBytes > 0) {
+            // After a failed sync, frames can be readable although no later sync would write them to the disk.
+            file.write(0, bytes.slice(0, validBytes));
         }
         return validBytes;
     }

@@ -46,7 +46,7 @@ public final class PlantedBug<B extends Enum<B>> {
     }
 
     /** Returns the name of a bug, such as {@code raft-local-read} for {@code RaftBug.LOCAL_READ}. */
-    private static String nameOf(Enum<?> bug) {
+    public static String nameOf(Enum<?> bug) {
         return prefixOf(bug.getDeclaringClass()) + "-"
                 + bug.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -1,4 +1,4 @@
-/** The switch that plants a bug, and the journal in which the services keep their state. */
+/** The switch that plants a bug, the journal in which the services keep their state, and the clients' operations. */
 @NullMarked
 package dev.gyre.bench.bugs.support;
 
