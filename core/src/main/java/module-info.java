@@ -15,6 +15,7 @@ module dev.gyre.core {
     requires transitive com.fasterxml.jackson.databind;
     requires com.fasterxml.jackson.datatype.jdk8;
     requires com.fasterxml.jackson.module.paramnames;
+    requires java.management;
     requires java.naming;
     requires jdk.unsupported;
     requires org.jctools.core;

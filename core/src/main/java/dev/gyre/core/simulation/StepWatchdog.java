@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * a pause of the machine or the JVM counts as one tick. No step is endless in a JVM that has a debugger's agent.
  *
  * <p>The JVM cannot stop a thread. An endless step is therefore interrupted, and its next use of the node's clock,
- * random generator, timers or network throws. If it continues regardless, only ending the JVM remains.
+ * timers or network throws. If it continues regardless, only ending the JVM remains.
  */
 final class StepWatchdog implements AutoCloseable {
     static final String PROPERTY = "gyre.stepTimeoutSeconds";
@@ -124,9 +125,9 @@ final class StepWatchdog implements AutoCloseable {
         }
     }
 
-    /** Looks for the agent's threads, because reading the JVM's options would need the module java.management. */
     private static boolean hasDebugger() {
-        return Thread.getAllStackTraces().keySet().stream().anyMatch(other -> other.getName().startsWith("JDWP "));
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .anyMatch(option -> option.matches("-(agentlib:|agentpath:.*|Xrun)jdwp.*"));
     }
 
     @Override
