@@ -81,8 +81,8 @@ public final class Promise<T> {
     }
 
     /**
-     * Returns a promise of the first {@code needed} successful results, as {@link #quorum(int, List, Predicate)} does if
-     * every result counts.
+     * Returns a promise of the first {@code needed} successful results, as {@link #quorum(int, List, Predicate)} does
+     * if every result counts.
      *
      * @since 0.4.0
      */

@@ -15,9 +15,9 @@ class RetryTest {
         record Unused() implements Msg {}
     }
 
-    private static final RpcError TIMEOUT = new RpcError(ErrorCode.TIMEOUT, "");
-    private static final RpcError BUSY = new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "");
-    private static final RpcError ABORT = new RpcError(ErrorCode.ABORT, "");
+    private final RpcError timeout = new RpcError(ErrorCode.TIMEOUT, "");
+    private final RpcError busy = new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "");
+    private final RpcError abort = new RpcError(ErrorCode.ABORT, "");
 
     private final List<Long> startNanos = new ArrayList<>();
 
@@ -42,22 +42,22 @@ class RetryTest {
     @Test
     void pausesDoubleUpToTheMaximumUntilAnAttemptSucceeds() {
         var retry = Retry.forever().withBackoff(Duration.ofMillis(100), Duration.ofMillis(400));
-        assertThat(outcome(retry, TIMEOUT, BUSY, BUSY, BUSY, BUSY).orThrow()).isEqualTo(6);
+        assertThat(outcome(retry, timeout, busy, busy, busy, busy).orThrow()).isEqualTo(6);
         assertThat(startNanos.get(1) - startNanos.get(0)).isBetween(50_000_000L, 100_000_000L);
         assertThat(startNanos.get(5) - startNanos.get(4)).isBetween(200_000_000L, 400_000_000L);
     }
 
     @Test
     void failureIsDefiniteOnlyIfAllAttemptsWere() {
-        assertThat(outcome(Retry.upTo(5), BUSY, ABORT)).isEqualTo(Outcome.of(ABORT));
-        assertThat(outcome(Retry.upTo(5), TIMEOUT, BUSY, ABORT)).isEqualTo(Outcome.of(TIMEOUT));
-        assertThat(outcome(Retry.upTo(2), TIMEOUT, BUSY)).isEqualTo(Outcome.of(TIMEOUT));
+        assertThat(outcome(Retry.upTo(5), busy, abort)).isEqualTo(Outcome.of(abort));
+        assertThat(outcome(Retry.upTo(5), timeout, busy, abort)).isEqualTo(Outcome.of(timeout));
+        assertThat(outcome(Retry.upTo(2), timeout, busy)).isEqualTo(Outcome.of(timeout));
     }
 
     @Test
     void conditionChoosesTheErrorsToRetry() {
-        assertThat(outcome(Retry.upTo(5).withCondition(RpcError::isDefinite), ABORT, TIMEOUT))
-                .isEqualTo(Outcome.of(TIMEOUT));
+        assertThat(outcome(Retry.upTo(5).withCondition(RpcError::isDefinite), abort, timeout))
+                .isEqualTo(Outcome.of(timeout));
     }
 
     @Test

@@ -69,12 +69,12 @@ public final class DurableLog<T> {
     }
 
     /**
-     * Opens or creates a log, and passes its records to {@code replay} in order before it returns. Open a log once, when
-     * the node starts. The disk needs room for a second copy of it.
+     * Opens or creates a log, and passes its records to {@code replay} in order before it returns. Open a log once,
+     * when the node starts. The disk needs room for a second copy of it.
      *
      * @param name the name of the file; the log also uses this name with the suffix {@code .new}
-     * @throws StorageException if the file is damaged, or holds records of another type. Damage to the last write cannot
-     *     be told from a crash during that write, whose records are dropped.
+     * @throws StorageException if the file is damaged, or holds records of another type. Damage to the last write
+     *     cannot be told from a crash during that write, whose records are dropped.
      */
     public static <T> DurableLog<T> open(Storage storage, String name, Class<T> type, Consumer<? super T> replay) {
         var log = new DurableLog<>(storage, name, type);
@@ -120,8 +120,8 @@ public final class DurableLog<T> {
     }
 
     /**
-     * Atomically replaces all records, and returns a promise that completes when that is durable. Appending may continue
-     * in the meantime.
+     * Atomically replaces all records, and returns a promise that completes when that is durable. Appending may
+     * continue in the meantime.
      *
      * @param records records that restore the current state, including the appends that are not yet durable
      * @throws IllegalArgumentException if a record cannot be written as JSON

@@ -28,8 +28,8 @@ class RequestScopesTest {
     }
 
     private static final Outcome<Integer> OK = new Outcome.Ok<>(1);
-    private static final RpcError ABORT = new RpcError(ErrorCode.ABORT, "no");
 
+    private final RpcError abort = new RpcError(ErrorCode.ABORT, "no");
     private final RuntimeException bug = new NullPointerException();
     private final RecordingPort port = new RecordingPort();
     private final NodeLoop loop = new NodeLoop(port, "n1", List.of("n1", "n2"), List.of());
@@ -41,10 +41,12 @@ class RequestScopesTest {
 
     @BeforeEach
     void start() {
+        var contexts = new ArrayList<NodeContext<Msg, Runnable>>();
         loop.<Msg, Runnable>start(PayloadTypes.of(Msg.class), context -> {
-            node = context;
+            contexts.add(context);
             return (event, network) -> (event instanceof Event.Signal(var action) ? action : step).run();
         });
+        node = contexts.getFirst();
     }
 
     private void request(String client, Runnable action) throws MalformedLine {
@@ -67,9 +69,9 @@ class RequestScopesTest {
 
     @Test
     void eachClientGetsOnlyTheErrorOfItsOwnCallback() throws MalformedLine {
-        request("c1", () -> shared.whenDone(outcome -> raise(ABORT)));
+        request("c1", () -> shared.whenDone(outcome -> raise(abort)));
         request("c2", () -> Promise.all(List.of(shared)).whenDone(outcome -> raise(bug)));
-        loop.perform(() -> shared.whenDone(outcome -> raise(ABORT)));
+        loop.perform(() -> shared.whenDone(outcome -> raise(abort)));
         request("c3", () -> shared.whenDone(seen::add));
         request("c4", () -> {
             shared.complete(OK);
@@ -96,17 +98,17 @@ class RequestScopesTest {
 
     @Test
     void errorThatTheChainReceivesIsNotSent() throws MalformedLine {
-        Runnable chain = () -> shared.then(outcome -> raise(ABORT)).map(n -> n).whenDone(seen::add);
+        Runnable chain = () -> shared.then(outcome -> raise(abort)).map(n -> n).whenDone(seen::add);
         request("c1", chain);
         loop.perform(() -> shared.complete(OK));
         request("c2", chain);
-        assertThat(seen).containsExactly(Outcome.of(ABORT), Outcome.of(ABORT));
+        assertThat(seen).containsExactly(Outcome.of(abort), Outcome.of(abort));
         assertThat(errors()).isEmpty();
     }
 
     @Test
     void errorThatIsOnlyPassedOnAnswersTheRequest() throws MalformedLine {
-        Runnable chain = () -> node.guarded(Promise.of(OK).then(outcome -> shared.map(n -> raise(ABORT))))
+        Runnable chain = () -> node.guarded(Promise.of(OK).then(outcome -> shared.map(n -> raise(abort))))
                 .map(n -> n)
                 .then(Promise::of);
         request("c1", chain);
@@ -117,7 +119,7 @@ class RequestScopesTest {
 
     @Test
     void requestThatQueuesBehindAnotherDoesNotHideItsError() throws MalformedLine {
-        request("c1", () -> kept.add(shared.then(outcome -> raise(ABORT))));
+        request("c1", () -> kept.add(shared.then(outcome -> raise(abort))));
         request("c2", () -> kept.getFirst().whenDone(seen::add));
         loop.perform(() -> shared.complete(OK));
         assertThat(seen).hasSize(1);
