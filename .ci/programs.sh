@@ -77,6 +77,7 @@ provide_postgres_18() {
 provide_test_programs() {
     provide_postgres
     provide_postgres_18
+    installed chromium chromium
     installed git git
     installed ip iproute2
     installed mariadbd mariadb-server-core
