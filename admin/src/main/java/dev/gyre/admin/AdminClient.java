@@ -218,7 +218,8 @@ public final class AdminClient implements AutoCloseable {
 
     /**
      * Writes a {@linkplain BackupFile backup} that includes every write acknowledged before this call. If the node that
-     * sends it fails, the backup starts again at another.
+     * sends it fails, the backup starts again at another. It fails if the group has no leader for about the cluster's
+     * timeout.
      *
      * @throws IOException if the file cannot be written, in which case an existing file is unchanged
      */

@@ -115,7 +115,9 @@ final class BackupTransfer {
     private GroupRequest call(GroupRequest request, Duration limit) {
         if (!isEarlierRelease) {
             try {
-                return requests.call(request, limit);
+                return request instanceof GroupRequest.ReadBackup read && read.backup() == 0
+                        ? requests.readWhileLed(request, limit)
+                        : requests.call(request, limit);
             } catch (RpcError e) {
                 if (!e.code().equals(ErrorCode.NOT_SUPPORTED)
                         || !requests.group().isEmpty()) {

@@ -1,5 +1,8 @@
 package dev.gyre.admin;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
@@ -15,6 +18,9 @@ import java.util.function.Supplier;
 final class Requests implements AutoCloseable {
     private static final String WITHOUT_ADMINISTRATION =
             "its service is neither a Replica nor a ReplicatedNode, and has no GroupAdmin";
+
+    /** A single check could coincide with an ordinary election. */
+    private static final int LEADERLESS_CHECKS = 2;
 
     private final Cluster cluster;
     private final AdminClient.Fallback fallback;
@@ -78,6 +84,40 @@ final class Requests implements AutoCloseable {
     /** Sends a request that nodes before release 0.3.0 do not know. */
     GroupRequest call(GroupRequest request, Duration timeout) {
         return replyOf(anyGroup.call(request, timeout).join(), "its service is not a Replica");
+    }
+
+    /**
+     * Sends a read that may take much longer than the cluster's timeout. It fails early if the group has no leader at
+     * two checks in a row, because the client would retry the refusals for the whole time.
+     */
+    GroupRequest readWhileLed(GroupRequest request, Duration timeout) {
+        var reply = anyGroup.call(request, timeout);
+        long periodNanos = TimeUnit.NANOSECONDS.convert(cluster.timeout()) / LEADERLESS_CHECKS;
+        int leaderless = 0;
+        while (!completesWithin(reply, periodNanos)) {
+            leaderless = reportsNoLeader() ? leaderless + 1 : 0;
+            if (leaderless == LEADERLESS_CHECKS && !reply.isDone()) {
+                throw new RpcError(
+                        ErrorCode.TEMPORARILY_UNAVAILABLE,
+                        RaftProblem.NO_LEADER.problem("the group at " + cluster.addresses()
+                                + " has no leader: check that a majority of its members is running and connected"));
+            }
+        }
+        return replyOf(reply.join(), "its service is not a Replica");
+    }
+
+    private static boolean completesWithin(CompletableFuture<?> future, long nanos) {
+        return future.thenApply(result -> true)
+                .completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS)
+                .join();
+    }
+
+    /** Asks the node that this client uses. Silence does not count, because the node may be busy with the read. */
+    private boolean reportsNoLeader() {
+        var outcome = anyGroup.call(new GroupRequest.ForGroup(group(), new Admin.Status()), cluster.timeout())
+                .join();
+        return outcome instanceof Outcome.Ok<GroupRequest>(GroupRequest.ForGroupOk(Admin.StatusOk status))
+                && status.leader().isEmpty();
     }
 
     private static Admin unwrap(Outcome<GroupRequest> outcome) {

@@ -1,5 +1,7 @@
 package dev.gyre.admin;
 
+import dev.gyre.raft.RaftProblem;
+import java.net.ServerSocket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -269,5 +271,20 @@ class AdminCliTest {
     @Test
     void helpListsTheCommandsOfTheServiceAndOfTheLibrary() {
         assertThat(succeed("--help")).contains("Usage: journal", "read ", "add-node ID [HOST:PORT]", "--token-file");
+    }
+
+    @Test
+    @Slow
+    void backupFailsEarlyIfTheGroupHasNoLeader(@TempDir Path folder) throws IOException {
+        try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            var at = start(NetSettings.of("n0").withPeers("n1=localhost:" + silent.getLocalPort()));
+            var file = folder.resolve("state.backup");
+
+            var result = run(cli(), "backup", file.toString(), "--at", at, "--timeout", "6s");
+
+            assertThat(result.code()).isOne();
+            assertThat(result.err()).contains("the group at " + at + " has no leader", RaftProblem.NO_LEADER.id());
+            assertThat(file).doesNotExist();
+        }
     }
 }
