@@ -36,6 +36,7 @@
     <module>net</module>
     <module>admin</module>
     <module>junit</module>
+    <module>workloads</module>
     <module>replica</module>
     <module>examples</module>
     <module>maelstrom-bin</module>
@@ -147,6 +148,11 @@
       <dependency>
         <groupId>dev.gyre</groupId>
         <artifactId>gyre-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.gyre</groupId>
+        <artifactId>gyre-workloads</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -363,6 +369,11 @@
               <quiet>true</quiet>
               <!-- The plugin would include the packages that are exported only to Gyre's own modules. -->
               <excludePackageNames>
+                dev.gyre.core.nemesis, dev.gyre.core.search,
+                dev.gyre.workloads.edn, dev.gyre.workloads.engine, dev.gyre.workloads.journal,
+                dev.gyre.workloads.json, dev.gyre.workloads.operator, dev.gyre.workloads.result,
+                dev.gyre.workloads.shrink, dev.gyre.workloads.simulate, dev.gyre.workloads.spec,
+                dev.gyre.workloads.sweep, dev.gyre.workloads.text,
                 dev.gyre.core.codec, dev.gyre.core.config, dev.gyre.core.disk,
                 dev.gyre.core.harness, dev.gyre.core.health, dev.gyre.core.host.realtime, dev.gyre.core.inspection,
                 dev.gyre.core.loop, dev.gyre.core.page, dev.gyre.core.types, dev.gyre.formats.mapping,

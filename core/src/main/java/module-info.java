@@ -45,12 +45,14 @@ module dev.gyre.core {
             dev.gyre.net,
             dev.gyre.raft,
             dev.gyre.replica,
-            dev.gyre.stream;
+            dev.gyre.stream,
+            dev.gyre.workloads;
     exports dev.gyre.core.disk to
             dev.gyre.stream;
     exports dev.gyre.core.harness to
             dev.gyre.junit,
-            dev.gyre.maelstrom;
+            dev.gyre.maelstrom,
+            dev.gyre.workloads;
     exports dev.gyre.core.health to
             dev.gyre.net,
             dev.gyre.raft,
@@ -65,9 +67,15 @@ module dev.gyre.core {
             dev.gyre.raft,
             dev.gyre.replica,
             dev.gyre.stream;
+    exports dev.gyre.core.nemesis to
+            dev.gyre.maelstrom,
+            dev.gyre.workloads;
     exports dev.gyre.core.page to
             dev.gyre.net,
             dev.gyre.stream;
+    exports dev.gyre.core.search to
+            dev.gyre.maelstrom,
+            dev.gyre.workloads;
     exports dev.gyre.core.types to
             dev.gyre.formats,
             dev.gyre.postgres,

@@ -6,6 +6,7 @@ open module dev.gyre.maelstrom {
     requires dev.gyre.net;
     requires dev.gyre.raft;
     requires dev.gyre.stream;
+    requires dev.gyre.workloads;
     requires info.picocli;
     requires jdk.httpserver;
     requires java.management;

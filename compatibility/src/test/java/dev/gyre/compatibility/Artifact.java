@@ -17,6 +17,7 @@ import dev.gyre.replica.Machine;
 import dev.gyre.rocksdb.RocksDbProvider;
 import dev.gyre.s3.S3Buckets;
 import dev.gyre.stream.Job;
+import dev.gyre.workloads.Workload;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
@@ -29,6 +30,7 @@ enum Artifact {
     NET("net", NetNode.class),
     ADMIN("admin", AdminCli.class),
     JUNIT("junit", SimulationTest.class),
+    WORKLOADS("workloads", Workload.class),
     REPLICA("replica", Machine.class),
     KAFKA("connectors/kafka", KafkaSink.class),
     JDBC("connectors/jdbc", JdbcSink.class),

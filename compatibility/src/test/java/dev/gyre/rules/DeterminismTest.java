@@ -73,6 +73,7 @@ class DeterminismTest {
             "dev.gyre.stream.testing.SimulatedCalls", // returns futures, which the calling worker completes
             "dev.gyre.stream.testing.SinkKit", // waits for writers that commit in the background
             "dev.gyre.core.harness.ShrinkBudget", // limits the real time for shrinking a failure
+            "dev.gyre.core.search.Sweep", // runs seeds on all cores, for a given time
             "dev.gyre.core.simulation.ExitGuard", // finds the thread of a node that has called System.exit
             "dev.gyre.core.simulation.StepWatchdog", // interrupts a step that does not end
             "dev.gyre.core.simulation.NodeThread", // refuses calls from other threads

@@ -124,7 +124,7 @@ class LayersTest {
                 "dev.gyre.net..",
                 "dev.gyre.examples..",
                 "dev.gyre.maelstrom..");
-        for (var module : List.of("core", "raft", "stream", "net", "junit")) {
+        for (var module : List.of("core", "raft", "stream", "net", "junit", "workloads")) {
             neverUses("dev.gyre." + module + "..", "dev.gyre.admin..", "dev.gyre.replica..");
         }
         neverUses("dev.gyre.replica..", "dev.gyre.stream..", "dev.gyre.examples..", "dev.gyre.maelstrom..");

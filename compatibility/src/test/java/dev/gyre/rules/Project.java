@@ -26,6 +26,7 @@ final class Project {
             "replica",
             "net",
             "junit",
+            "workloads",
             "connectors/kafka",
             "connectors/jdbc",
             "connectors/postgres",

@@ -70,7 +70,9 @@ record Subject(Family family, Optional<Enum<?>> bug) {
 
     /** Returns one subject for each correct service. */
     static List<Subject> controls() {
-        return CATALOGUE.stream().map(family -> new Subject(family, Optional.empty())).toList();
+        return CATALOGUE.stream()
+                .map(family -> new Subject(family, Optional.empty()))
+                .toList();
     }
 
     /** Returns the name of the bug, or for a control the prefix of its service's bugs. */

@@ -1,31 +1,44 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.simulation.RecordingRandom.Action;
+import dev.gyre.core.search.Trial;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The result of a run that may have failed.
  *
  * @param command the command that replays the seed, if the test framework has supplied one
- * @param actions the {@link SimulationRun#every} actions that were executed
+ * @param script the script that repeats the run
  */
-record Attempt(
-        long seed,
-        Optional<String> command,
-        Plans plans,
-        List<Action> actions,
-        RunLog log,
-        Optional<Throwable> failure) {
-    /** The faults of a run, and its administration if it has an operator. */
-    record Plans(FaultPlan faults, List<ExtraSwarm.Step> extraFaults, Optional<AdminPlan> administration) {}
-
+record Attempt(long seed, Optional<String> command, ScenarioScript script, RunLog log, Optional<Throwable> failure)
+        implements Trial {
     Report reportOrThrow() {
         if (failure.isPresent()) {
             throw FailureReport.of(this);
         }
         var simulated = Duration.ofNanos(log.timeline().nowNanos());
-        return new Report(seed, log.trace().hash(), log.trace().events(), simulated, plans.faults);
+        return new Report(seed, log.trace().hash(), log.trace().events(), simulated, script.plan());
+    }
+
+    @Override
+    public boolean hasFailed() {
+        return failure.isPresent();
+    }
+
+    @Override
+    public Optional<Transcript> transcript() {
+        return log.transcript();
+    }
+
+    /** Identifies the failure by its exception class and the line of the check that raised it. */
+    Optional<String> signature() {
+        return failure.map(UserFrames::rootCause)
+                .map(cause -> cause.getClass().getName()
+                        + Stream.of(cause.getStackTrace())
+                                .filter(frame -> !UserFrames.isLibrary(frame))
+                                .findFirst()
+                                .map(frame -> " at " + frame)
+                                .orElse(""));
     }
 }

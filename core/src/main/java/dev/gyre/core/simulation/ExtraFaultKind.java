@@ -1,6 +1,7 @@
 package dev.gyre.core.simulation;
 
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -20,13 +21,13 @@ public enum ExtraFaultKind {
     LEADER,
     /** Up to half of the messages between nodes are delayed by up to 2 seconds. This extends {@link FaultKind#SLOW_LINK}. */
     REORDERING,
-    /** One direction of a link carries only 1 kB to 1 MB per second. This extends {@link FaultKind#SLOW_LINK}. */
+    /** Some links carry only 4 kB per second. This extends {@link FaultKind#SLOW_LINK}. */
     NARROW_LINK,
     /** A node's time of day is set back by up to 10 minutes, and is corrected later. This extends {@link FaultKind#CLOCK}. */
     WALL_CLOCK,
     /** The monotonic clock of a node gets a new origin when the node restarts. This extends {@link FaultKind#CLOCK}. */
     RESTARTING_CLOCK,
-    /** A node's syncs do not complete for a while. This extends {@link FaultKind#SLOW_DISK}. */
+    /** The syncs of some nodes do not complete for a while. This extends {@link FaultKind#SLOW_DISK}. */
     HUNG_DISK,
     /** The {@linkplain dev.gyre.core.SimulationHooks#fault fault points} that the service declares fire at random. */
     FAULT_POINTS;
@@ -41,6 +42,20 @@ public enum ExtraFaultKind {
     /** Returns whether this kind often keeps a cluster from serving, so that it can fail a test that expects much progress. */
     boolean slowsProgress() {
         return this == LEADER || this == REORDERING || this == NARROW_LINK || this == HUNG_DISK;
+    }
+
+    /** Returns the names of the nemesis's faults that implement this kind. */
+    List<String> faultNames() {
+        return switch (this) {
+            case POWER_LOSS -> List.of("power", "lost-writes");
+            case LEADER -> List.of("leader");
+            case REORDERING -> List.of("reorder");
+            case NARROW_LINK -> List.of("narrow");
+            case WALL_CLOCK -> List.of("wall-clock");
+            case RESTARTING_CLOCK -> List.of();
+            case HUNG_DISK -> List.of("hung-disk");
+            case FAULT_POINTS -> List.of("fault-points");
+        };
     }
 
     private boolean extendsOneOf(Set<FaultKind> basic) {

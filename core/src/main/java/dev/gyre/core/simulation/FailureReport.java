@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.search.Trial;
 import dev.gyre.core.simulation.RunLog.Note;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -62,10 +63,13 @@ final class FailureReport {
         return report.finish();
     }
 
-    static SimulationFailure notDeterministic(Attempt second, String difference) {
-        return new FailureReport(second)
-                .add("seed " + second.seed() + " is not deterministic: " + difference)
-                .finish();
+    static SimulationFailure notDeterministic(long seed, Trial second, String difference, Optional<String> command) {
+        var text = "seed " + seed + " is not deterministic: " + difference;
+        return second instanceof Attempt attempt
+                ? new FailureReport(attempt).add(text).finish()
+                : new SimulationFailure(
+                        seed,
+                        text + command.map(known -> "\n\nReplay: " + known).orElse(""));
     }
 
     static AssertionError unmet(List<String> names, SweepSummary summary) {
@@ -118,7 +122,7 @@ final class FailureReport {
     /** Returns the faults of the run and the actions of its operator, merged by time if there are any of the latter. */
     private List<Note> faults() {
         var notes = new ArrayList<Note>();
-        for (var step : attempt.plans().faults().steps()) {
+        for (var step : attempt.script().plan().steps()) {
             notes.add(new Note(step.at().toNanos(), step.fault().toString()));
         }
         if (notes.addAll(attempt.log().operations())) {

@@ -104,6 +104,26 @@ public enum FaultKind {
         };
     }
 
+    /** Returns the name of the nemesis's fault that has the same effect, if there is one. */
+    Optional<String> faultName() {
+        return Optional.ofNullable(
+                switch (this) {
+                    case PARTITION -> "partition";
+                    case ONE_WAY_CUT -> "one-way";
+                    case SLOW_LINK -> "slow";
+                    case CLOGGED_LINK -> "clog";
+                    case LOSS -> "loss";
+                    case DUPLICATION -> "duplicate";
+                    case CRASH -> "kill";
+                    case PAUSE -> "pause";
+                    case CLOCK -> "clock";
+                    case SLOW_DISK -> "slow-disk";
+                    case FULL_DISK -> "full-disk";
+                    case FAILED_SYNC -> "failed-sync";
+                    case FLIPPED_BIT -> null;
+                });
+    }
+
     private Optional<FaultKind> unless(boolean isRepair) {
         return isRepair ? Optional.empty() : Optional.of(this);
     }

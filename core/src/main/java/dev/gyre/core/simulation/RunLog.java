@@ -112,13 +112,13 @@ final class RunLog implements SimulatedNetwork.Observer {
     void injected(Fault fault) {
         var text = fault.toString();
         event("fault", text);
-        FaultKind.of(fault).ifPresent(summary::injected);
+        FaultKind.of(fault).map(Enum::name).ifPresent(summary::injected);
         note(text);
     }
 
     void injected(ExtraFault fault) {
         if (fault.kind() != ExtraFaultKind.FAULT_POINTS) { // these count when they fire
-            summary.injected(fault.kind());
+            summary.injected(fault.kind().name());
         }
         describe(fault.toString());
     }
@@ -126,7 +126,7 @@ final class RunLog implements SimulatedNetwork.Observer {
     void faultPoint(String node, String name) {
         var text = "the fault point \"" + name + "\" fires at " + node;
         event("fault", text);
-        summary.injected(ExtraFaultKind.FAULT_POINTS);
+
         note(text);
     }
 
@@ -170,16 +170,8 @@ final class RunLog implements SimulatedNetwork.Observer {
         }
     }
 
-    /** Describes the first event in which a transcribed run differs from the next, if there is one. */
-    Optional<String> difference(RunLog next) {
-        return transcript == null || next.transcript == null
-                ? Optional.empty()
-                : transcript.difference(next.transcript);
-    }
-
-    /** Returns the lines of the transcript, or none if the run was not transcribed. */
-    List<String> transcriptLines() {
-        return transcript == null ? List.of() : transcript.lines();
+    Optional<Transcript> transcript() {
+        return Optional.ofNullable(transcript);
     }
 
     Timeline timeline() {

@@ -1,16 +1,24 @@
 package dev.gyre.core.simulation;
 
 import dev.gyre.core.StorageException;
-import dev.gyre.core.harness.LeaderFinder;
+import dev.gyre.core.nemesis.Agenda;
+import dev.gyre.core.nemesis.ClusterActivity;
+import dev.gyre.core.nemesis.FaultTarget;
+import dev.gyre.core.nemesis.FaultType;
+import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.nemesis.Nemesis;
+import dev.gyre.core.nemesis.OutageFault;
+import dev.gyre.core.nemesis.ScheduledFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /** The nodes and the network of one run, and the faults that act on them. Not thread-safe. */
-final class SimulatedCluster {
+final class SimulatedCluster implements FaultTarget {
     private static final String PARTITION = "partition";
 
     private final Simulation<?, ?> simulation;
@@ -24,41 +32,62 @@ final class SimulatedCluster {
     private final Map<String, SimulatedNode<?, ?>> nodes = new TreeMap<>();
     private final List<SimulatedNetwork.Observer> observers = new ArrayList<>();
     private final Optional<ReplicaComparison> replicas;
-    private final LeaderFinder leaderFinder;
+    private final ScenarioWorld world;
+    private final List<String> targets;
+    private final List<String> allowed;
+    private final Agenda agenda;
+    private final ClusterActivity activity;
+    private final Nemesis nemesis;
     /** The faults and repairs that are scheduled, which must not outlast the chaos phase. */
     private final List<Timeline.Handle> scheduled = new ArrayList<>();
 
     private Optional<SimulatedOperator> operator = Optional.empty();
 
-    SimulatedCluster(Simulation<?, ?> simulation, RandomStreams streams, RunLog log) {
+    SimulatedCluster(Simulation<?, ?> simulation, ScenarioWorld world, RandomStreams streams, RunLog log) {
         this.simulation = simulation;
         this.streams = streams;
         this.log = log;
         this.timeline = log.timeline();
-        this.machines = simulation.machines();
-        this.leaderFinder = new LeaderFinder(machines);
+        this.machines = world.script().machines();
+        this.world = world;
+        this.targets = world.isFixed() ? machines : world.script().participants();
+        this.allowed = simulation.faults().allowed(simulation.isThorough());
+        this.agenda = new Agenda(timeline);
+        this.activity = new ClusterActivity(timeline, targets, id -> node(id).leadsSince());
         this.replicas = simulation.checksReplicas() ? Optional.of(log.newReplicaComparison()) : Optional.empty();
-        this.network =
-                new SimulatedNetwork(timeline, simulation.latency(streams), streams.fork("network"), new Messages());
+        this.network = new SimulatedNetwork(timeline, world.latency(), streams.fork("network"), new Messages());
+        this.nemesis = new Nemesis(this, world.intervalNanos(), this::struck);
+        observers.add(activity);
         observers.add(log);
     }
 
     /** Attaches all participants and then starts them, because a service may send messages from its factory. */
     void start(List<Simulation.Part<?, ?>> parts) {
         parts.forEach(this::add);
-        machines.stream().filter(id -> !simulation.nodeIds().contains(id)).forEach(id -> {
+        machines.stream().filter(id -> !world.script().nodes().contains(id)).forEach(id -> {
             network.nameNode(id);
             node(id).switchOff();
         });
-        if (simulation.encodesMessages(streams)) {
+        if (world.encodesMessages()) {
             log.describe("messages are encoded as JSON");
             machines.forEach(id -> node(id).encodeMessages());
         }
+        if (world.nemesis().contains(Faults.KILL_PROCESS)) {
+            machines.forEach(id -> node(id).keepCacheWhenStopped());
+        }
         parts.forEach(part -> node(part.id()).start());
+        world.script().administration().ifPresent(this::administer);
+    }
+
+    private void administer(AdminPlan plan) {
+        var cluster = new TreeMap<>(nodes);
+        cluster.keySet().retainAll(machines);
+        operator = Optional.of(new SimulatedOperator(
+                timeline, cluster, world.script().nodes(), simulation.nodeArguments(), plan, log::operated));
     }
 
     private <P, S> void add(Simulation.Part<P, S> part) {
-        var identity = new SimulatedNode.Identity(part.id(), simulation.nodeIds(), part.arguments());
+        var identity = new SimulatedNode.Identity(part.id(), world.script().nodes(), part.arguments());
         var watcher = new NodeWatcher(machines.contains(part.id()));
         var node = new SimulatedNode.Builder<>(identity, part.payloads(), part.factory(), streams, watcher)
                 .on(timeline, network::send);
@@ -67,19 +96,12 @@ final class SimulatedCluster {
         nodes.put(part.id(), node);
     }
 
-    /** Adds an operator who carries out {@code plan}. */
-    void administer(AdminPlan plan, List<String> arguments) {
-        var cluster = new TreeMap<>(nodes);
-        cluster.keySet().retainAll(machines);
-        operator = Optional.of(
-                new SimulatedOperator(timeline, cluster, simulation.nodeIds(), arguments, plan, log::operated));
-    }
-
     Optional<SimulatedOperator> operator() {
         return operator;
     }
 
-    SimulatedNetwork network() {
+    @Override
+    public SimulatedNetwork network() {
         return network;
     }
 
@@ -100,21 +122,95 @@ final class SimulatedCluster {
         return node;
     }
 
-    Optional<String> leader() {
-        return leaderFinder.leader(timeline.nowNanos(), id -> node(id).leadsSince());
+    @Override
+    public List<String> nodes() {
+        return targets;
     }
 
-    void schedule(FaultPlan.Step step) {
-        scheduled.add(timeline.at(step.at().toNanos(), () -> inject(step.fault())));
+    @Override
+    public Agenda agenda() {
+        return agenda;
+    }
+
+    @Override
+    public ClusterActivity activity() {
+        return activity;
+    }
+
+    @Override
+    public boolean allows(String fault) {
+        return allowed.contains(fault);
+    }
+
+    @Override
+    public List<Outage> outages() {
+        return simulation.faults().outages();
+    }
+
+    @Override
+    public Optional<SimulatedNode<?, ?>> simulated(String id) {
+        return Optional.of(node(id));
+    }
+
+    @Override
+    public void kill(String id) {
+        node(id).crash();
+    }
+
+    @Override
+    public void wipe(String id) {
+        node(id).wipe();
+    }
+
+    @Override
+    public void restart(String id) {
+        node(id).start();
+    }
+
+    @Override
+    public void pause(String id) {
+        node(id).pause();
+    }
+
+    @Override
+    public void resume(String id) {
+        node(id).resume();
+    }
+
+    /** Schedules the planned faults, and starts the nemesis. */
+    void startFaults() {
+        var script = world.script();
+        if (world.restartsClocks()) {
+            inject(new ExtraFault.RestartingClocks());
+        }
+        script.plan().steps().stream()
+                .filter(step -> step.at().toNanos() < script.timeLimitNanos())
+                .forEach(step -> scheduled.add(timeline.at(step.at().toNanos(), () -> inject(step.fault()))));
+        Function<String, FaultType> types = name -> Faults.named(name).orElseThrow();
+        if (world.isFixed()) {
+            nemesis.follow(script.faults(), types);
+        } else {
+            nemesis.staggerStarts();
+            nemesis.start(world.nemesis().stream().map(types).toList(), streams);
+        }
+    }
+
+    /** Returns the faults that the nemesis has injected. */
+    List<ScheduledFault> strikes() {
+        return nemesis.strikes();
+    }
+
+    private void struck(Nemesis.Step step) {
+        log.describe(step.fault() + (step.begins() ? " " + step.description() : " ends"));
+        // Fault points count when they fire.
+        if (step.begins() && !step.isSkipped() && !step.fault().equals(Faults.FAULT_POINTS)) {
+            log.summary().injected(simulation.faults().label(step.fault()));
+        }
     }
 
     void inject(Fault fault) {
         log.injected(fault);
         apply(fault);
-    }
-
-    void schedule(ExtraSwarm.Step step) {
-        scheduled.add(timeline.at(step.atNanos(), () -> inject(step.fault())));
     }
 
     void inject(ExtraFault fault) {
@@ -125,7 +221,7 @@ final class SimulatedCluster {
                 after(stall, () -> cutPower(maxDowntime));
             }
             case ExtraFault.AtLeader(Outage outage, Duration duration) ->
-                leader().ifPresent(leader -> {
+                activity.leader().ifPresent(leader -> {
                     begin(outage, leader);
                     after(duration, () -> end(outage, leader));
                 });
@@ -213,7 +309,7 @@ final class SimulatedCluster {
 
     /** Checks that an id denotes a participant or a client. The shrinker may have removed a node that a fault names. */
     private String known(String id) {
-        if (!nodes.containsKey(id) && !SimulatedNetwork.isClient(id) && !simulation.isShrunk()) {
+        if (!nodes.containsKey(id) && !SimulatedNetwork.isClient(id) && !world.isFixed()) {
             throw new IllegalArgumentException(id + " is not one of the nodes " + nodes.keySet());
         }
         return id;
@@ -238,30 +334,17 @@ final class SimulatedCluster {
     /** Takes a node out of service, until {@link #healAll} at the latest. */
     void begin(Outage outage, String id) {
         log.describe(id + " is " + outage.label());
-        network.cutOff(outage, id, machines);
-        if (outage.pauses()) {
-            node(id).pause();
-        } else if (outage == Outage.CRASHED) {
-            node(id).crash();
-        } else if (outage == Outage.DISK_HUNG) {
-            node(id).hangDisk(true);
-        }
+        OutageFault.begin(this, id, outage);
     }
 
     private void end(Outage outage, String id) {
         log.describe(id + " is no longer " + outage.label());
-        network.reconnect(outage, id);
-        if (outage.pauses()) {
-            node(id).resume();
-        } else if (outage == Outage.CRASHED) {
-            node(id).start();
-        } else if (outage == Outage.DISK_HUNG) {
-            node(id).hangDisk(false);
-        }
+        OutageFault.end(this, id, outage);
     }
 
     /** Heals all faults, restarts crashed nodes, and cancels the faults that are still to come. */
     void healAll() {
+        nemesis.stop();
         scheduled.forEach(Timeline.Handle::cancel);
         scheduled.clear();
         fireFaultPoints(0);
@@ -292,7 +375,7 @@ final class SimulatedCluster {
     private final class Messages implements SimulatedNetwork.Observer {
         @Override
         public void sent(long number, Letter letter) {
-            leaderFinder.sent(letter.src(), letter.dest(), timeline.nowNanos());
+
             observers.forEach(observer -> observer.sent(number, letter));
         }
 
@@ -325,6 +408,13 @@ final class SimulatedCluster {
         }
 
         @Override
+        public void stepped(SimulatedNode<?, ?> node) {
+            if (isInCluster) {
+                activity.stepped(node);
+            }
+        }
+
+        @Override
         public boolean wantsEarlySnapshots() {
             return isInCluster && simulation.takesEarlySnapshots();
         }
@@ -342,6 +432,7 @@ final class SimulatedCluster {
         @Override
         public void faultPoint(String node, String name) {
             log.faultPoint(node, name);
+            log.summary().injected(simulation.faults().label(Faults.FAULT_POINTS));
         }
 
         @Override

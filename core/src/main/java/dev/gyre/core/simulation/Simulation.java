@@ -3,28 +3,26 @@ package dev.gyre.core.simulation;
 import dev.gyre.core.Internal;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.UnreadSettings;
-import dev.gyre.core.harness.Draws;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.harness.SecondJvm;
 import dev.gyre.core.harness.ShrinkBudget;
-import dev.gyre.core.simulation.RecordingRandom.Action;
+import dev.gyre.core.search.ClusterSpec;
+import dev.gyre.core.search.FaultSelection;
+import dev.gyre.core.search.Subject;
+import dev.gyre.core.search.Sweep;
+import dev.gyre.core.search.Trial;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,29 +67,24 @@ public final class Simulation<M, S> {
     /** Keeps shrinking within seconds, since a run typically takes milliseconds. */
     private static final int SHRINK_RUNS = 500;
 
-    private static final Latency DEFAULT_LATENCY = Latency.exponential(Duration.ofMillis(10));
+    private static final Duration DEFAULT_CHAOS = Duration.ofSeconds(30);
+    private static final long PROGRESS_EVERY_NANOS = 5_000_000_000L;
 
     private final Class<M> payloads;
     private final ServiceFactory<M, S> factory;
     private final List<Part<?, ?>> services = new ArrayList<>();
-    private final Set<FaultKind> kinds = EnumSet.copyOf(FaultKind.USUAL);
-    private List<String> nodeIds = List.of("n0", "n1", "n2");
+    private Optional<List<String>> nodeIds = Optional.empty();
     private List<String> arguments = List.of();
     /** The warnings about the arguments that a run has logged, so that a sweep does not repeat them. */
     private Set<String> loggedWarnings = new ConcurrentSkipListSet<>();
 
     private Optional<Latency> latency = Optional.empty();
-    private Duration chaos = Duration.ofSeconds(30);
+    private Optional<Duration> chaos = Optional.empty();
     private Duration settle = Duration.ofSeconds(10);
     private Duration recoveryLimit = Duration.ofSeconds(RecoveryCheck.DEFAULT_LIMIT_SECONDS);
     private boolean healsMajorityFirst;
     private boolean isThorough;
-    private FaultPlan plan = FaultPlan.NONE;
-    private boolean isPlanned;
-    private Optional<Set<ExtraFaultKind>> extraKinds = Optional.empty();
-    /** The extra faults that the shrinker has kept. If absent, they are drawn. */
-    private Optional<List<ExtraSwarm.Step>> extraPlan = Optional.empty();
-
+    private FaultSettings faults = FaultSettings.DEFAULT;
     private final Set<AdminKind> adminKinds = EnumSet.noneOf(AdminKind.class);
     private Optional<AdminPlan> adminPlan = Optional.empty();
     private boolean takesEarlySnapshots = true;
@@ -103,12 +96,9 @@ public final class Simulation<M, S> {
     private Duration shrinkTime = Duration.ofSeconds(ShrinkBudget.DEFAULT_SECONDS);
     private int stepBudget = StepBudget.DEFAULT_STEPS;
     private LongConsumer runListener = seed -> {};
-    private Consumer<SweepSummary> summaryListener = summary -> {};
+    private final List<Consumer<SweepSummary>> summaryListeners = new ArrayList<>();
     private Optional<Transcription> transcription = Optional.empty();
     private Optional<LongFunction<String>> replayCommand = Optional.empty();
-    /** The {@link SimulationRun#every} actions that the shrinker has kept, by number. If absent, all actions run. */
-    private Optional<SortedMap<Integer, Action>> actions = Optional.empty();
-
     /** A participant: a node of the cluster, or an auxiliary service. */
     record Part<P, T>(String id, Class<P> payloads, ServiceFactory<P, T> factory, List<String> arguments) {}
 
@@ -132,7 +122,8 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Sets the number of nodes, which are named {@code n0}, {@code n1} and so on. The default is 3.
+     * Sets the number of nodes, which are named {@code n0}, {@code n1} and so on. The default is 3, or 3 to 5 with a
+     * {@link #nemesis}.
      *
      * @throws IllegalArgumentException if {@code count} is less than 1
      */
@@ -140,7 +131,7 @@ public final class Simulation<M, S> {
         if (count < 1) {
             throw new IllegalArgumentException("a cluster must have at least 1 node, but the count was " + count);
         }
-        nodeIds = IntStream.range(0, count).mapToObj(i -> "n" + i).toList();
+        nodeIds = Optional.of(numbered(count));
         return this;
     }
 
@@ -175,7 +166,7 @@ public final class Simulation<M, S> {
 
     /** Sets the virtual duration of the chaos phase, in which faults are injected. The default is 30 seconds. */
     public Simulation<M, S> chaos(Duration duration) {
-        chaos = duration;
+        chaos = Optional.of(duration);
         return this;
     }
 
@@ -186,8 +177,8 @@ public final class Simulation<M, S> {
     }
 
     /**
-     * Makes the seeds differ in more than their faults, and rejects parts of a test that would never run. New tests should
-     * call this method.
+     * Makes the seeds differ in more than their faults, and rejects parts of a test that would never run. {@link #nemesis}
+     * implies this.
      *
      * <ul>
      *   <li>Unless the {@linkplain #latency(Latency) latency} is set, each seed draws a distribution with a mean of up to 30 ms.
@@ -235,13 +226,31 @@ public final class Simulation<M, S> {
     }
 
     /**
+     * Searches as {@code maelstrom simulate --nemesis} does. New tests should call this method. Each seed draws some of
+     * the given faults, their rhythm and, unless they are set, the number of nodes and the latency. The simulation
+     * becomes {@linkplain #thorough thorough}.
+     *
+     * <p>Unless the length of the {@linkplain #chaos(Duration) chaos phase} is set, a few seeds prolong it by an outage
+     * of minutes or hours, in which no {@link SimulationRun#every} action runs.
+     *
+     * <p>This replaces the settings of {@link #faults(Set)} and {@link #extraFaults}, and they replace this one. An
+     * unknown name is refused when the simulation runs.
+     *
+     * @param names {@code all}; {@code without-crashes}, for a service that keeps its state only in memory; or faults
+     *     such as {@code partition} and {@code kill}, which the manual lists. Without a name there are no faults.
+     * @since 0.4.0
+     */
+    public Simulation<M, S> nemesis(String... names) {
+        faults = faults.withNamed(FaultSelection.parse(String.join(",", names)));
+        return thorough();
+    }
+
+    /**
      * Generates the faults of each run from its seed, using only the given kinds. Each kind is enabled in about half of the runs. An empty set disables faults, and the default is {@link FaultKind#USUAL}. This replaces any fault plan.
      * The kinds may bring {@linkplain #extraFaults extra faults} with them.
      */
     public Simulation<M, S> faults(Set<FaultKind> allowed) {
-        kinds.clear();
-        kinds.addAll(allowed);
-        isPlanned = false;
+        faults = faults.withKinds(allowed);
         return this;
     }
 
@@ -256,9 +265,7 @@ public final class Simulation<M, S> {
      * @since 0.3.0
      */
     public Simulation<M, S> extraFaults(Set<ExtraFaultKind> allowed) {
-        var copy = EnumSet.noneOf(ExtraFaultKind.class);
-        copy.addAll(allowed);
-        extraKinds = Optional.of(copy);
+        faults = faults.withExtraKinds(allowed);
         return this;
     }
 
@@ -267,8 +274,7 @@ public final class Simulation<M, S> {
      * random choices.
      */
     public Simulation<M, S> faults(FaultPlan newPlan) {
-        plan = newPlan;
-        isPlanned = true;
+        faults = faults.withPlan(newPlan);
         return this;
     }
 
@@ -421,7 +427,7 @@ public final class Simulation<M, S> {
      * summary of more than one seed is also logged.
      */
     public Simulation<M, S> onSummary(Consumer<SweepSummary> listener) {
-        summaryListener = summaryListener.andThen(listener);
+        summaryListeners.add(listener);
         return this;
     }
 
@@ -447,8 +453,6 @@ public final class Simulation<M, S> {
     public <N, T> Simulation<N, T> running(Class<N> newPayloads, ServiceFactory<N, T> newFactory) {
         var other = new Simulation<>(newPayloads, newFactory);
         other.services.addAll(services);
-        other.kinds.clear();
-        other.kinds.addAll(kinds);
         other.nodeIds = nodeIds;
         other.arguments = arguments;
         other.loggedWarnings = loggedWarnings;
@@ -458,10 +462,7 @@ public final class Simulation<M, S> {
         other.recoveryLimit = recoveryLimit;
         other.healsMajorityFirst = healsMajorityFirst;
         other.isThorough = isThorough;
-        other.plan = plan;
-        other.isPlanned = isPlanned;
-        other.extraKinds = extraKinds;
-        other.extraPlan = extraPlan;
+        other.faults = faults;
         other.adminKinds.addAll(adminKinds);
         other.adminPlan = adminPlan;
         other.takesEarlySnapshots = takesEarlySnapshots;
@@ -474,9 +475,8 @@ public final class Simulation<M, S> {
         other.transcription = transcription;
         other.stepBudget = stepBudget;
         other.runListener = runListener;
-        other.summaryListener = summaryListener;
+        other.summaryListeners.addAll(summaryListeners);
         other.replayCommand = replayCommand;
-        other.actions = actions;
         return other;
     }
 
@@ -484,50 +484,44 @@ public final class Simulation<M, S> {
         return running(payloads, factory);
     }
 
-    Simulation<M, S> actions(List<Action> kept) {
-        var byNumber = new TreeMap<Integer, Action>();
-        kept.forEach(action -> byNumber.put(action.number(), action));
-        actions = Optional.of(byNumber);
-        return this;
+    Class<M> payloads() {
+        return payloads;
     }
 
-    List<Action> actions() {
-        return actions.map(kept -> List.copyOf(kept.values())).orElse(List.of());
+    List<String> nodeIds(int usualCount) {
+        return nodeIds.orElseGet(() -> numbered(usualCount));
     }
 
-    /** Returns the action with this number, or an empty result if the shrinker has removed it. */
-    Optional<Action> action(int number) {
-        return actions.isEmpty()
-                ? Optional.of(new Action(number, List.of()))
-                : Optional.ofNullable(actions.get().get(number));
+    private static List<String> numbered(int count) {
+        return IntStream.range(0, count).mapToObj(i -> "n" + i).toList();
     }
 
-    FaultPlan plan() {
-        return plan;
+    List<String> nodeArguments() {
+        return arguments;
     }
 
-    Simulation<M, S> extraPlan(List<ExtraSwarm.Step> kept) {
-        extraPlan = Optional.of(kept);
-        return this;
+    /** Returns the auxiliary services and the nodes, which report the arguments that nothing reads. */
+    List<Part<?, ?>> parts(List<String> nodes, Consumer<String> warnings) {
+        var parts = new ArrayList<>(services);
+        var checked = UnreadSettings.checking(arguments, factory, warnings);
+        nodes.forEach(id -> parts.add(new Part<>(id, payloads, checked, arguments)));
+        return parts;
     }
 
-    List<ExtraSwarm.Step> extraPlan() {
-        return extraPlan.orElse(List.of());
+    void warnOnce(String warning) {
+        if (loggedWarnings.add(warning)) {
+            log.warn(warning);
+        }
     }
 
-    private Set<ExtraFaultKind> extraKinds() {
-        return extraKinds.orElseGet(() -> {
-            boolean isBroad = !isPlanned && (isThorough || kinds.containsAll(FaultKind.WITHOUT_CRASHES));
-            var extending = ExtraFaultKind.extending(isBroad ? kinds : EnumSet.noneOf(FaultKind.class));
-            if (!isThorough) {
-                extending.removeIf(ExtraFaultKind::slowsProgress);
-            }
-            return extending;
-        });
+    FaultSettings faults() {
+        return faults;
     }
 
-    Optional<AdminPlan> adminPlan() {
-        return adminPlan;
+    Optional<AdminPlan> drawAdministration(List<String> founders, RandomStreams streams) {
+        return adminPlan.isPresent() || adminKinds.isEmpty()
+                ? adminPlan
+                : Optional.of(AdminSwarm.draw(adminKinds, founders, chaos(), streams));
     }
 
     boolean takesEarlySnapshots() {
@@ -538,77 +532,48 @@ public final class Simulation<M, S> {
         return checksReplicas;
     }
 
-    /** Returns the founders, followed by the nodes that may join. Faults may name any of them. */
-    List<String> machines() {
-        var machines = new LinkedHashSet<>(nodeIds);
-        if (adminPlan.isPresent() || !adminKinds.isEmpty()) {
-            machines.addAll(AdminSwarm.spareNames(nodeIds));
-        }
-        adminPlan.ifPresent(known -> machines.addAll(participants(known)));
-        return List.copyOf(machines);
-    }
-
-    /** Returns the founders, followed by the nodes that a plan adds. */
-    List<String> participants(AdminPlan administration) {
-        var added = administration.steps().stream()
-                .map(AdminPlan.Step::fault)
-                .filter(AdminFault.Add.class::isInstance)
-                .map(AdminFault::node);
-        return Stream.concat(nodeIds.stream(), added).distinct().toList();
-    }
-
-    Class<M> payloads() {
-        return payloads;
-    }
-
-    List<String> nodeIds() {
-        return nodeIds;
-    }
-
-    Latency latency(RandomStreams streams) {
-        return latency.orElseGet(() -> isThorough ? Latency.draw(streams.fork("latency")) : DEFAULT_LATENCY);
-    }
-
-    boolean encodesMessages(RandomStreams streams) {
-        return isThorough && Draws.encodesMessages(streams.fork("wire format"));
-    }
-
     boolean isThorough() {
         return isThorough;
-    }
-
-    /** Returns whether this is a candidate of the shrinker, which may have cut the chaos phase short or removed nodes. */
-    boolean isShrunk() {
-        return actions.isPresent();
     }
 
     boolean healsMajorityFirst() {
         return healsMajorityFirst;
     }
 
-    /** Returns the outages that the allowed kinds of faults permit. */
-    List<Outage> outages() {
-        return Outage.within(kinds);
+    Optional<Latency> givenLatency() {
+        return latency;
+    }
+
+    Optional<Duration> givenChaos() {
+        return chaos;
+    }
+
+    Duration chaos() {
+        return chaos.orElse(DEFAULT_CHAOS);
+    }
+
+    Duration settleTime() {
+        return settle;
     }
 
     long recoveryLimitNanos() {
         return recoveryLimit.toNanos();
     }
 
-    Duration shrinkTime() {
-        return shrinkTime;
-    }
-
     int stepBudget() {
         return stepBudget;
     }
 
-    int shrinkRuns() {
-        return shrinkRuns;
+    LongConsumer runListener() {
+        return runListener;
     }
 
-    long chaosNanos() {
-        return chaos.toNanos();
+    void publish(SweepSummary summary) {
+        summaryListeners.forEach(listener -> listener.accept(summary));
+    }
+
+    Optional<String> commandFor(long seed) {
+        return replayCommand.map(command -> command.apply(seed));
     }
 
     /**
@@ -654,7 +619,7 @@ public final class Simulation<M, S> {
     public void sweep(long firstSeed, int count, Scenario<M> scenario) {
         var range = LongStream.range(firstSeed, firstSeed + atLeast(1, count, "the number of seeds"))
                 .boxed();
-        sweep(isReplay ? seeds : range.toList(), scenario, FailureReport::of);
+        sweep(isReplay ? seeds : range.toList(), new ScenarioRunner<>(this, scenario), false);
     }
 
     /**
@@ -671,42 +636,96 @@ public final class Simulation<M, S> {
      * @throws AssertionError if a {@linkplain SimulationRun#sometimes sometimes assertion} held in no seed
      */
     public void test(Scenario<M> scenario) {
-        atLeast(1, seeds.size(), "the number of seeds");
-        sweep(seeds, scenario, failed -> ScenarioShrinker.shrink(this, scenario, failed));
+        sweep(seeds, new ScenarioRunner<>(this, scenario), true);
     }
 
-    private void sweep(List<Long> all, Scenario<M> scenario, Function<Attempt, SimulationFailure> explain) {
-        var allowed = new ArrayList<Enum<?>>(isPlanned ? List.<FaultKind>of() : kinds);
-        allowed.addAll(extraKinds());
-        var summary = SweepSummary.empty(allowed);
-        boolean isSweep = all.size() > 1;
-        for (long seed : all) {
-            boolean isRepeated = repeatEvery > 0 && (isReplay || (isSweep && summary.seeds() % repeatEvery == 0));
-            var export = transcription.filter(unused -> isThorough && summary.seeds() < SecondJvm.SEEDS);
-            if (export.isEmpty()
-                    && transcription.filter(Transcription::endsSweep).isPresent()) {
-                return;
-            }
-            var runLog = isRepeated || export.isPresent() ? RunLog.transcribed() : RunLog.plain();
-            var first = attempt(new RandomStreams(seed), scenario, isReplay ? runLog : runLog.capturingOutput());
-            if (first.failure().isPresent()) {
-                throw explain.apply(first);
-            }
-            export.ifPresent(it -> it.listener.accept(runLog.transcriptLines()));
-            summary.add(runLog.summary());
-            if (isRepeated) {
-                requireSameAgain(first, scenario, RunLog.transcribed().capturingOutput(), FailureReport.CAUSES);
-                summary.repeatedOne();
-            }
+    /**
+     * Runs a built-in workload with each of the configured {@linkplain #seeds seeds}, checks its guarantee, and shrinks
+     * the first failure. A seed gives the same run as in {@code maelstrom simulate} with the corresponding flags: it
+     * draws the load, and also the nodes, the latency and the length of the chaos phase unless they are set. The faults
+     * are those of {@link #nemesis}, by default {@code all}. Maelstrom's services, such as {@code lin-kv}, are present.
+     *
+     * @throws IllegalStateException if the simulation has a setting that applies only to scenarios
+     * @throws SimulationFailure if a run fails or is not deterministic
+     * @throws AssertionError if the sweep has tested too little, for example because no write succeeded
+     * @since 0.4.0
+     */
+    public void test(SimulatedWorkload workload) {
+        refuseForWorkload(
+                faults.named().isEmpty() && !faults.equals(FaultSettings.DEFAULT),
+                "faults or extraFaults",
+                "use nemesis");
+        refuseForWorkload(
+                adminPlan.isPresent() || !adminKinds.isEmpty(),
+                "administration",
+                "add membership and wipe to the nemesis");
+        refuseForWorkload(!services.isEmpty(), "with", "remove it, since Maelstrom's services are always present");
+        refuseForWorkload(
+                !takesEarlySnapshots || !checksReplicas || !summaryListeners.isEmpty(),
+                "earlySnapshots, compareReplicas or onSummary",
+                "write a scenario");
+        var selection = faults.named().orElseGet(() -> FaultSelection.parse(FaultSelection.ALL));
+        var phases = new ClusterSpec.Phases(chaos, settle, recoveryLimit, healsMajorityFirst);
+        var cluster = new ClusterSpec<>(
+                payloads,
+                factory,
+                arguments,
+                nodeIds,
+                latency,
+                selection,
+                phases,
+                stepBudget,
+                runListener,
+                replayCommand);
+        copy().thorough().sweep(seeds, workload.on(cluster), true);
+    }
+
+    private static void refuseForWorkload(boolean isUsed, String methods, String remedy) {
+        if (isUsed) {
+            throw new IllegalStateException(
+                    "a workload cannot run on a simulation that was configured by " + methods + "; " + remedy);
         }
-        summaryListener.accept(summary);
-        if (isSweep) {
-            var unmet = summary.sometimes().unmet();
-            if (!unmet.isEmpty()) {
-                throw FailureReport.unmet(unmet, summary);
+    }
+
+    private <T extends Trial> void sweep(List<Long> all, Subject<T> subject, boolean shrinks) {
+        atLeast(1, all.size(), "the number of seeds");
+        var exported =
+                all.subList(0, isThorough && transcription.isPresent() ? Math.min(all.size(), SecondJvm.SEEDS) : 0);
+        int count = transcription.filter(Transcription::endsSweep).isPresent() ? exported.size() : all.size();
+        var sweep = new Sweep<T>(
+                (seed, purpose) -> subject.run(
+                        seed,
+                        purpose != Sweep.Purpose.SINGLE || exported.contains(seed),
+                        isReplay && purpose != Sweep.Purpose.SECOND),
+                all::get,
+                new Sweep.Length(count, count, 0),
+                isReplay || all.size() > 1 ? repeatEvery : 0);
+        sweep.reportProgress(PROGRESS_EVERY_NANOS, log::info);
+        var failed = sweep.run(seed -> {
+            requireDeterministic(seed);
+            if (sweep.passed() < exported.size()) {
+                transcription
+                        .orElseThrow()
+                        .listener
+                        .accept(seed.trial().transcript().orElseThrow().lines());
             }
-            log.info("{}", summary);
+            subject.count(seed);
+        });
+        if (failed.isPresent()) {
+            requireDeterministic(failed.get());
+            var budget = new ShrinkBudget(shrinkRuns, shrinkTime, PROGRESS_EVERY_NANOS, log::info);
+            throw subject.explain(failed.get(), shrinks ? Optional.of(budget) : Optional.empty());
         }
+        if (count == all.size()) {
+            subject.conclude(count > 1);
+        }
+    }
+
+    private void requireDeterministic(Sweep.Seed<? extends Trial> seed) {
+        seed.difference().ifPresent(difference -> {
+            throw FailureReport.notDeterministic(
+                    seed.number(), seed.trial(), difference + FailureReport.CAUSES, commandFor(seed.number()));
+        });
     }
 
     /**
@@ -717,76 +736,19 @@ public final class Simulation<M, S> {
      *     differs
      */
     public Report verify(long seed, Scenario<M> scenario) {
-        var first = attempt(new RandomStreams(seed), scenario, RunLog.transcribedWithEveryState());
+        var runner = new ScenarioRunner<>(this, scenario);
+        var first = runner.attempt(new RandomStreams(seed), Optional.empty(), RunLog.transcribedWithEveryState());
         var report = first.reportOrThrow();
-        requireSameAgain(first, scenario, RunLog.transcribedWithEveryState(), "");
+        var second = runner.attempt(new RandomStreams(seed), Optional.empty(), RunLog.transcribedWithEveryState());
+        Sweep.difference(first, second).ifPresent(difference -> {
+            throw FailureReport.notDeterministic(seed, second, difference, commandFor(seed));
+        });
         return report;
     }
 
-    private void requireSameAgain(Attempt first, Scenario<M> scenario, RunLog runLog, String advice) {
-        var second = attempt(new RandomStreams(first.seed()), scenario, runLog);
-        first.log().difference(runLog).ifPresent(difference -> {
-            throw FailureReport.notDeterministic(second, difference + advice);
-        });
-        if (second.failure().isPresent()) {
-            throw FailureReport.notDeterministic(second, "it passes in one run and fails in the next" + advice);
-        }
-    }
-
     private Report run(RandomStreams streams, Scenario<M> scenario) {
-        return attempt(streams, scenario, RunLog.plain()).reportOrThrow();
-    }
-
-    /** Runs one seed, and returns its failure instead of throwing it. */
-    @SuppressWarnings("try") // the guard and the capture work by being open
-    Attempt attempt(RandomStreams streams, Scenario<M> scenario, RunLog runLog) {
-        long seed = streams.seed();
-        runListener.accept(seed);
-        var command = replayCommand.map(of -> of.apply(seed));
-        var plans = drawPlans(streams);
-        var cluster = new SimulatedCluster(this, streams, runLog);
-        var run = new SimulationRun<>(this, cluster, streams, runLog);
-        try (var guard = ExitGuard.watch(runLog.timeline(), exit -> FailureReport.exited(seed, exit, command));
-                var output = runLog.openOutput()) {
-            play(scenario, cluster, run, plans);
-            return new Attempt(seed, command, plans, run.actions(), runLog, Optional.empty());
-        } catch (Exception | AssertionError e) {
-            return new Attempt(seed, command, plans, run.actions(), runLog, Optional.of(e));
-        }
-    }
-
-    private Attempt.Plans drawPlans(RandomStreams streams) {
-        var administration = adminPlan.isPresent() || adminKinds.isEmpty()
-                ? adminPlan
-                : Optional.of(AdminSwarm.draw(adminKinds, nodeIds, chaos, streams));
-        var targets = administration.map(this::participants).orElse(nodeIds);
-        return new Attempt.Plans(
-                isPlanned ? plan : FaultKind.swarm(kinds, targets, chaos, streams),
-                extraPlan.orElseGet(() -> ExtraSwarm.draw(extraKinds(), outages(), targets, chaos, streams)),
-                administration);
-    }
-
-    private void play(Scenario<M> scenario, SimulatedCluster cluster, SimulationRun<M> run, Attempt.Plans plans) {
-        if (isThorough && isPlanned && !isShrunk()) {
-            requirePlanWithinChaos();
-        }
-        var parts = new ArrayList<>(services);
-        var warnings =
-                new ArrayList<String>(); // logged here, because the output of nodes is shown only after a failure
-        var checked = UnreadSettings.checking(arguments, factory, warnings::add);
-        machines().forEach(id -> parts.add(new Part<>(id, payloads, checked, arguments)));
-        cluster.start(parts);
-        warnings.stream().filter(loggedWarnings::add).forEach(log::warn);
-        plans.administration().ifPresent(administration -> cluster.administer(administration, arguments));
-        run.play(scenario, plans, chaos, settle);
-    }
-
-    private void requirePlanWithinChaos() {
-        for (var step : plan.steps()) {
-            if (step.at().compareTo(chaos) >= 0 && FaultKind.of(step.fault()).isPresent()) {
-                throw new IllegalArgumentException(step.fault() + " would never be injected: it is planned for "
-                        + step.at() + ", but the chaos phase ends at " + chaos);
-            }
-        }
+        return new ScenarioRunner<>(this, scenario)
+                .attempt(streams, Optional.empty(), RunLog.plain())
+                .reportOrThrow();
     }
 }

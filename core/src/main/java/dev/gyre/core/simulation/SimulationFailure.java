@@ -1,5 +1,7 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
+
 /**
  * Thrown when a simulated run fails. The first line of the message names the seed that reproduces it. The cause, if
  * any, is the failed assertion or the exception that ended the run.
@@ -14,7 +16,13 @@ public final class SimulationFailure extends AssertionError {
         this.seed = seed;
     }
 
-    SimulationFailure(long seed, String message) {
+    /**
+     * Creates a failure that a checker has found.
+     *
+     * @hidden
+     */
+    @Internal
+    public SimulationFailure(long seed, String message) {
         super(message);
         this.seed = seed;
     }

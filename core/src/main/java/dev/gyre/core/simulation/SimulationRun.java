@@ -6,10 +6,13 @@ import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.harness.Draws;
 import dev.gyre.core.harness.Minority;
 import dev.gyre.core.harness.RecoveryCheck;
+import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.core.simulation.RecordingRandom.Action;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -54,6 +57,10 @@ public final class SimulationRun<M> {
     private final Timeline timeline;
     private final StepBudget budget;
     private final SimulatedCluster cluster;
+    private final ScenarioWorld world;
+    private final Agenda agenda;
+    private final long chaosNanos;
+    private final Map<Integer, Action> keptActions = new TreeMap<>();
     private final PendingWork pending;
     private final RandomStreams streams;
     private final RecordingRandom random;
@@ -68,13 +75,22 @@ public final class SimulationRun<M> {
     private boolean isPhaseOver;
     private boolean hasFinishedEarly;
 
-    SimulationRun(Simulation<M, ?> simulation, SimulatedCluster cluster, RandomStreams streams, RunLog log) {
+    SimulationRun(
+            Simulation<M, ?> simulation,
+            ScenarioWorld world,
+            SimulatedCluster cluster,
+            RandomStreams streams,
+            RunLog log) {
         this.simulation = simulation;
         this.types = PayloadTypes.of(simulation.payloads());
         this.log = log;
         this.timeline = log.timeline();
         this.budget = new StepBudget(timeline, simulation.stepBudget());
         this.cluster = cluster;
+        this.world = world;
+        this.agenda = cluster.agenda();
+        this.chaosNanos = world.script().timeLimitNanos();
+        world.script().actions().forEach(action -> keptActions.put(action.number(), action));
         this.pending = new PendingWork(timeline);
         this.streams = streams;
         this.random = new RecordingRandom(streams.fork("clients"));
@@ -83,7 +99,9 @@ public final class SimulationRun<M> {
 
     /** Returns the ids of the nodes. With administration, these are the voters that the operator confirmed last. */
     public List<String> nodeIds() {
-        return cluster.operator().map(SimulatedOperator::voters).orElse(simulation.nodeIds());
+        return cluster.operator()
+                .map(SimulatedOperator::voters)
+                .orElse(world.script().nodes());
     }
 
     /**
@@ -91,7 +109,7 @@ public final class SimulationRun<M> {
      * operator has not stopped, so it may be one that has been removed or has yet to be added.
      */
     public String anyNode() {
-        return Draws.oneOf(random, cluster.operator().isEmpty() ? simulation.nodeIds() : cluster.switchedOn());
+        return Draws.oneOf(random, cluster.operator().isEmpty() ? world.script().nodes() : cluster.switchedOn());
     }
 
     /** Returns the steps of administration that the operator has completed so far, in the order of their completion. */
@@ -154,13 +172,11 @@ public final class SimulationRun<M> {
         if (!period.isPositive()) {
             throw new IllegalArgumentException("the period of an action must be positive, but was " + period);
         }
-        if (isSettled || timeline.nowNanos() > simulation.chaosNanos()) {
+        if (isSettled || agenda.nowNanos() > chaosNanos) {
             pending.runAsFinal(() -> repeat(period, LAST_REPLIES.dividedBy(period), action));
-        } else if (simulation.isThorough()
-                && !simulation.isShrunk()
-                && timeline.nowNanos() + period.toNanos() > simulation.chaosNanos()) {
+        } else if (simulation.isThorough() && !world.isFixed() && agenda.nowNanos() + period.toNanos() > chaosNanos) {
             throw new IllegalArgumentException("an action with the period " + period + " would never run, because the"
-                    + " chaos phase ends at " + Wording.time(simulation.chaosNanos()) + "; shorten the period");
+                    + " chaos phase ends at " + Wording.time(chaosNanos) + "; shorten the period");
         } else {
             repeatDuringChaos(period, action);
         }
@@ -176,9 +192,13 @@ public final class SimulationRun<M> {
     }
 
     private void repeatDuringChaos(Duration period, Runnable action) {
-        timeline.after(period.toNanos(), () -> {
-            if (timeline.nowNanos() <= simulation.chaosNanos()) {
-                simulation.action(due++).ifPresent(known -> random.during(known, action));
+        agenda.after(period.toNanos(), () -> {
+            if (agenda.nowNanos() <= chaosNanos) {
+                var known = world.isFixed() ? keptActions.get(due) : new Action(due, List.of());
+                due++;
+                if (known != null) {
+                    random.during(known, action);
+                }
                 repeatDuringChaos(period, action);
             }
         });
@@ -271,9 +291,9 @@ public final class SimulationRun<M> {
         pending.abandon();
     }
 
-    /** Returns the {@link #every} actions that have been executed. */
-    List<Action> actions() {
-        return random.actions();
+    /** Returns the script that repeats this run. */
+    ScenarioScript script() {
+        return world.script().withFaults(cluster.strikes()).withActions(random.actions());
     }
 
     /**
@@ -297,19 +317,17 @@ public final class SimulationRun<M> {
     }
 
     /** Goes through the phases of a run: faults, the time to settle, the last requests, and the checks. */
-    void play(Scenario<M> scenario, Attempt.Plans plans, Duration chaos, Duration settle) {
-        plans.extraFaults().stream()
-                .filter(step -> step.atNanos() < chaos.toNanos())
-                .forEach(cluster::schedule);
-        plans.faults().steps().stream()
-                .filter(step -> step.at().compareTo(chaos) < 0)
-                .forEach(cluster::schedule);
+    void play(Scenario<M> scenario) {
+        cluster.startFaults();
         scenario.play(this);
-        advance(chaos.toNanos());
+        do {
+            advance(chaosNanos + agenda.lagNanos());
+            advanceWhile(() -> !isPhaseOver && agenda.isSuspended(), Long.MAX_VALUE);
+        } while (!isPhaseOver && agenda.nowNanos() < chaosNanos);
         if (simulation.healsMajorityFirst()) {
             requireMajorityToServe();
         }
-        settle(settle);
+        settle(simulation.settleTime().plusNanos(agenda.backoffNanos()));
 
         isSettled = true;
         isPhaseOver = false; // finish() may be called again during the final requests
@@ -351,10 +369,10 @@ public final class SimulationRun<M> {
                     + " administration, which changes what a majority is");
         }
         var chance = streams.fork("minority");
-        var faulty = Minority.draw(nodeIds(), cluster.leader(), chance);
+        var faulty = Minority.draw(nodeIds(), cluster.activity().leader(), chance);
         var healed = nodeIds().stream().filter(node -> !faulty.contains(node)).toList();
         cluster.healAll();
-        faulty.forEach(node -> cluster.begin(Draws.oneOf(chance, simulation.outages()), node));
+        faulty.forEach(node -> cluster.begin(Draws.oneOf(chance, cluster.outages()), node));
         advance(timeline.nowNanos() + LAST_REPLIES.toNanos());
         cluster.restartStopped(faulty);
         probes.forEach(probe -> requireRecovery(probe, healed, faulty));

@@ -14,8 +14,8 @@ import java.util.TreeMap;
  * @see Simulation#onSummary
  */
 public final class SweepSummary {
-    /** The injections of each {@link FaultKind} and {@link ExtraFaultKind}. */
-    private final Map<Enum<?>, Injections> faults = new LinkedHashMap<>();
+    /** The injections by the name of the fault, or of its {@link FaultKind} or {@link ExtraFaultKind}. */
+    private final Map<String, Injections> faults = new LinkedHashMap<>();
 
     private final Map<String, Outcomes> requests = new TreeMap<>();
     private final Sometimes sometimes = new Sometimes();
@@ -51,13 +51,13 @@ public final class SweepSummary {
     }
 
     /** Returns the summary of no runs, which lists the {@code allowed} kinds even if they never occur. */
-    static SweepSummary empty(List<Enum<?>> allowed) {
+    static SweepSummary empty(List<String> allowed) {
         var summary = new SweepSummary();
         allowed.forEach(kind -> summary.faults.put(kind, Injections.NONE));
         return summary;
     }
 
-    void injected(Enum<?> kind) {
+    void injected(String kind) {
         faults.put(kind, new Injections(faults.getOrDefault(kind, Injections.NONE).count + 1, 1));
     }
 
@@ -100,7 +100,8 @@ public final class SweepSummary {
 
     /** Returns how often a kind of fault was injected, whether generated, planned or injected by the scenario. */
     public long injections(FaultKind kind) {
-        return faults.getOrDefault(kind, Injections.NONE).count;
+        return injectionsOf(kind.name())
+                + kind.faultName().map(this::injectionsOf).orElse(0L);
     }
 
     /**
@@ -109,7 +110,18 @@ public final class SweepSummary {
      * @since 0.3.0
      */
     public long injections(ExtraFaultKind kind) {
-        return faults.getOrDefault(kind, Injections.NONE).count;
+        return injectionsOf(kind.name())
+                + kind.faultNames().stream().mapToLong(this::injectionsOf).sum();
+    }
+
+    /**
+     * Returns how often a fault of {@link Simulation#nemesis} was injected.
+     *
+     * @param fault its name, such as {@code kill-process}
+     * @since 0.4.0
+     */
+    public long injectionsOf(String fault) {
+        return faults.getOrDefault(fault, Injections.NONE).count;
     }
 
     /**

@@ -16,6 +16,7 @@ import java.util.OptionalLong;
 public final class Timeline {
     private final TimerHeap<Due> queue = new TimerHeap<>();
     private long nowNanos;
+    private long steps;
     private long stepsAtInstant;
     private int waiting;
     private Optional<String> runningNode = Optional.empty();
@@ -63,6 +64,7 @@ public final class Timeline {
             return false;
         }
         moveTo(next.deadline());
+        steps++;
         stepsAtInstant++;
         remove(next);
         next.action.run();
@@ -93,6 +95,15 @@ public final class Timeline {
             waiting--;
             queue.remove(due);
         }
+    }
+
+    /**
+     * Returns the number of actions that have run.
+     *
+     * @since 0.4.0
+     */
+    public long steps() {
+        return steps;
     }
 
     /** Returns the number of actions that have run since the time last advanced. */

@@ -44,7 +44,7 @@ public final class UserFrames {
         var frames = stack.stream().filter(frame -> !isLibrary(frame)).toList();
         return frames.stream()
                 .takeWhile(frame -> !frame.getClassName().equals(Timeline.class.getName())
-                        && !frame.getClassName().equals(Simulation.class.getName()))
+                        && !frame.getClassName().equals(ScenarioRunner.class.getName()))
                 .dropWhile(UserFrames::isHost)
                 .takeWhile(frame -> !isHost(frame))
                 .limit(FRAMES_MAX)

@@ -66,7 +66,7 @@ class ExtraFaultsTest {
         assertThatThrownBy(() -> simulation
                         .faults(FaultKind.USUAL)
                         .test(run -> run.every(SECOND, () -> ping(run, "n0", SECOND))))
-                .hasMessageContainingAll("1 fault step and 1 client action", "WallClock[node=n0");
+                .hasMessageContainingAll("1 fault step and 1 client action", "wall-clock");
     }
 
     @Test

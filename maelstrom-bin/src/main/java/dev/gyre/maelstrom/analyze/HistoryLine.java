@@ -2,8 +2,8 @@ package dev.gyre.maelstrom.analyze;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.RpcError;
-import dev.gyre.maelstrom.engine.HistoryEvent;
 import dev.gyre.maelstrom.store.UnreadableFile;
+import dev.gyre.workloads.engine.HistoryEvent;
 
 /**
  * One client event of a history file.

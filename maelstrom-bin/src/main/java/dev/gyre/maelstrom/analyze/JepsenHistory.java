@@ -4,15 +4,15 @@ import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.checker.elle.ListAppendChecker;
 import dev.gyre.core.checker.elle.RwRegisterChecker;
 import dev.gyre.core.history.Operation;
-import dev.gyre.maelstrom.edn.EdnJson;
-import dev.gyre.maelstrom.edn.EdnValue;
-import dev.gyre.maelstrom.engine.HistoryEvent;
-import dev.gyre.maelstrom.result.Results;
 import dev.gyre.maelstrom.store.UnreadableFile;
-import dev.gyre.maelstrom.workload.FinalMark;
-import dev.gyre.maelstrom.workload.Topology;
-import dev.gyre.maelstrom.workload.Workload;
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.workloads.edn.EdnJson;
+import dev.gyre.workloads.edn.EdnValue;
+import dev.gyre.workloads.engine.HistoryEvent;
+import dev.gyre.workloads.result.Results;
+import dev.gyre.workloads.spec.FinalMark;
+import dev.gyre.workloads.spec.Topology;
+import dev.gyre.workloads.spec.WorkloadSpec;
+import dev.gyre.workloads.spec.Workloads;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -130,7 +130,7 @@ public final class JepsenHistory {
         return operation -> FinalMark.isIn(invocations.get(operation.index()).details());
     }
 
-    private <I, O> Results check(Workload<I, O> workload) throws UnreadableFile {
+    private <I, O> Results check(WorkloadSpec<I, O> workload) throws UnreadableFile {
         var history = operations(workload);
         return Results.of(workload.check(history), history);
     }
@@ -140,7 +140,7 @@ public final class JepsenHistory {
      *
      * @throws UnreadableFile if an operation does not belong to the workload, or the lines do not pair up
      */
-    public <I, O> List<Operation<I, O>> operations(Workload<I, O> workload) throws UnreadableFile {
+    public <I, O> List<Operation<I, O>> operations(WorkloadSpec<I, O> workload) throws UnreadableFile {
         return InvocationPairing.operations(lines, new WorkloadOperationParser<>(workload, EdnJson::json));
     }
 }

@@ -11,11 +11,11 @@ import dev.gyre.core.checker.RegisterModel.Output;
 import dev.gyre.core.checker.RegisterModel.Read;
 import dev.gyre.core.checker.RegisterModel.Write;
 import dev.gyre.core.history.Operation;
-import dev.gyre.maelstrom.edn.EdnValue;
-import dev.gyre.maelstrom.edn.EdnValue.Listing;
-import dev.gyre.maelstrom.edn.EdnValue.Vector;
 import dev.gyre.maelstrom.store.UnreadableFile;
-import dev.gyre.maelstrom.workload.CheckerOperationMapper;
+import dev.gyre.workloads.edn.EdnValue;
+import dev.gyre.workloads.edn.EdnValue.Listing;
+import dev.gyre.workloads.edn.EdnValue.Vector;
+import dev.gyre.workloads.spec.CheckerOperationMapper;
 import java.util.List;
 
 /**

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.history.Operation;
-import dev.gyre.maelstrom.engine.HistoryEvent;
 import dev.gyre.maelstrom.store.HistoryFile;
 import dev.gyre.maelstrom.store.UnreadableFile;
-import dev.gyre.maelstrom.workload.Workload;
+import dev.gyre.workloads.engine.HistoryEvent;
+import dev.gyre.workloads.spec.WorkloadSpec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ public final class StoredHistory {
      *
      * @throws UnreadableFile if the history is missing or does not belong to the workload
      */
-    public static <I, O> List<Operation<I, O>> read(Path folder, Workload<I, O> workload)
+    public static <I, O> List<Operation<I, O>> read(Path folder, WorkloadSpec<I, O> workload)
             throws IOException, UnreadableFile {
         var file = folder.resolve(HistoryFile.NAME);
         var lines = new ArrayList<HistoryLine<JsonNode>>();

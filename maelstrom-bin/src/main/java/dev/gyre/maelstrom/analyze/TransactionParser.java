@@ -2,11 +2,11 @@ package dev.gyre.maelstrom.analyze;
 
 import dev.gyre.core.checker.elle.ListOp;
 import dev.gyre.core.checker.elle.RegisterOp;
-import dev.gyre.maelstrom.edn.EdnJson;
-import dev.gyre.maelstrom.edn.EdnValue;
-import dev.gyre.maelstrom.edn.EdnValue.Int;
-import dev.gyre.maelstrom.edn.EdnValue.Nil;
 import dev.gyre.maelstrom.store.UnreadableFile;
+import dev.gyre.workloads.edn.EdnJson;
+import dev.gyre.workloads.edn.EdnValue;
+import dev.gyre.workloads.edn.EdnValue.Int;
+import dev.gyre.workloads.edn.EdnValue.Nil;
 import java.util.ArrayList;
 import java.util.List;
 

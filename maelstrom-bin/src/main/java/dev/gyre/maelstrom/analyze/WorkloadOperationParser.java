@@ -2,9 +2,9 @@ package dev.gyre.maelstrom.analyze;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.maelstrom.store.UnreadableFile;
-import dev.gyre.maelstrom.workload.MalformedReply;
-import dev.gyre.maelstrom.workload.StoredHistoryEvent;
-import dev.gyre.maelstrom.workload.Workload;
+import dev.gyre.workloads.spec.MalformedReply;
+import dev.gyre.workloads.spec.StoredHistoryEvent;
+import dev.gyre.workloads.spec.WorkloadSpec;
 import java.util.function.Function;
 
 /**
@@ -12,7 +12,7 @@ import java.util.function.Function;
  *
  * @param json converts a value of the file
  */
-record WorkloadOperationParser<I, O, V>(Workload<I, O> workload, Function<V, JsonNode> json)
+record WorkloadOperationParser<I, O, V>(WorkloadSpec<I, O> workload, Function<V, JsonNode> json)
         implements InvocationPairing.Values<I, O, V> {
     @Override
     public I input(HistoryLine<V> invocation) throws UnreadableFile {

@@ -6,14 +6,14 @@ import dev.gyre.maelstrom.analyze.JepsenHistory;
 import dev.gyre.maelstrom.analyze.JepsenModel;
 import dev.gyre.maelstrom.analyze.JepsenRun;
 import dev.gyre.maelstrom.analyze.StoredHistory;
-import dev.gyre.maelstrom.json.Json;
-import dev.gyre.maelstrom.result.Results;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.RunFiles;
 import dev.gyre.maelstrom.store.StoredRuns;
 import dev.gyre.maelstrom.store.UnreadableFile;
-import dev.gyre.maelstrom.workload.Workload;
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.workloads.json.Json;
+import dev.gyre.workloads.result.Results;
+import dev.gyre.workloads.spec.WorkloadSpec;
+import dev.gyre.workloads.spec.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +119,7 @@ final class AnalyzeCommand extends Subcommand {
                 Workloads.create(workload, settings.options()).orElseThrow());
     }
 
-    private static <I, O> Results check(JepsenHistory history, TestSettings settings, Workload<I, O> workload)
+    private static <I, O> Results check(JepsenHistory history, TestSettings settings, WorkloadSpec<I, O> workload)
             throws UnreadableFile {
         return Results.again(workload, history.operations(workload), settings.availability(), new LinkedHashMap<>());
     }
@@ -183,7 +183,7 @@ final class AnalyzeCommand extends Subcommand {
                         .settingsForAnalysis();
     }
 
-    private static <I, O> Results check(Path folder, TestSettings settings, Workload<I, O> workload)
+    private static <I, O> Results check(Path folder, TestSettings settings, WorkloadSpec<I, O> workload)
             throws IOException, UnreadableFile {
         var history = StoredHistory.read(folder, workload);
         return Results.again(workload, history, settings.availability(), stored(folder));

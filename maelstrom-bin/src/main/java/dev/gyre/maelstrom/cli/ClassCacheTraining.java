@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gyre.maelstrom.json.Json;
+import dev.gyre.workloads.json.Json;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

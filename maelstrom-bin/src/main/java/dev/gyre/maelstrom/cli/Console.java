@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
-import dev.gyre.maelstrom.engine.Progress;
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.engine.Progress;
+import dev.gyre.workloads.text.Phrases;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;

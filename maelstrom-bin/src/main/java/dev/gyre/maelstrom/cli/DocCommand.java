@@ -1,8 +1,8 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.ErrorCode;
-import dev.gyre.maelstrom.workload.WorkloadRpcDiscovery;
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.workloads.spec.WorkloadRpcDiscovery;
+import dev.gyre.workloads.spec.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

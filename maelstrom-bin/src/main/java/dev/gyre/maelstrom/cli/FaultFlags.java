@@ -1,34 +1,20 @@
 package dev.gyre.maelstrom.cli;
 
-import dev.gyre.core.harness.Draws;
 import dev.gyre.core.host.Node;
-import dev.gyre.core.simulation.RandomStreams;
-import dev.gyre.maelstrom.engine.RunPlan;
-import dev.gyre.maelstrom.nemesis.Faults;
-import dev.gyre.maelstrom.nemesis.Rescaler;
+import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.search.FaultSelection;
+import dev.gyre.workloads.operator.OperatorFaults;
+import dev.gyre.workloads.operator.Rescaler;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The flags that select the faults to inject. */
 final class FaultFlags {
-    private static final String ALL = "all";
-    private static final String WITHOUT_CRASHES = "without-crashes";
-
-    /** The faults of {@code all} in release 0.2, in the order in which it drew them. */
-    private static final List<String> ALL_OF_RELEASE_0_2 = List.of(
-            "clog duplicate kill loss one-way partition pause services slow clock failed-sync full-disk slow-disk"
-                    .split(" ", -1));
-
-    private static final List<String> AIMED = List.of("leader", "ambush");
-
-    /** The mean numbers of the kinds of faults in a seed. Few make a clear story, and many make unlikely coincidences. */
-    private static final List<Integer> KINDS_PER_SEED = List.of(2, 4, 4, 8);
-
     @Option(
             names = "--nemesis",
             paramLabel = "FAULTS",
@@ -39,6 +25,8 @@ final class FaultFlags {
                     + " for all nodes at once), pause, leader (isolates, pauses or kills the leader). Only with simulate:"
                     + " ambush (the same for a node that has just sent a rare message), narrow (limits the bandwidth of"
                     + " links), clock, wall-clock (sets the time of day back), slow-disk, hung-disk, full-disk,"
+                    + " kill-process (unsynced data stays readable; kill includes it), slow-steps, long-outage (prolongs"
+                    + " the other faults by minutes or hours; a few seeds have it unless --time-limit is given),"
                     + " failed-sync, lost-writes (disks stall, and then the power fails), fault-points (those that the"
                     + " service declares). \"all\" selects all of the above; simulate then picks a few for each seed."
                     + " without-crashes does the same with those that never stop a node. Not included in all: kill-wipe (kills nodes and restarts them on empty disks), wipe (the same for"
@@ -51,17 +39,26 @@ final class FaultFlags {
             names = "--nemesis-interval",
             paramLabel = "SECONDS",
             description = "The average time between starting and healing a fault, and between healing and starting"
-                    + " it again. The first fault starts immediately. Default: 10" + World.DRAWN)
+                    + " it again. The first fault starts immediately. Default: 10" + TestFlags.DRAWN)
     private @Nullable Double nemesisInterval;
 
-    /** Returns whether only partitions are selected. As in Maelstrom, nodes then stay up and reachable by clients. */
-    boolean leaveNodesUp() {
-        return parts().stream().allMatch(name -> name.isEmpty() || name.equals("partition"));
+    FaultSelection selection() {
+        return FaultSelection.parse(nemesis);
+    }
+
+    Optional<Duration> interval() {
+        var interval = Optional.ofNullable(nemesisInterval)
+                .map(seconds -> Duration.ofNanos(FlagParsers.nanos("--nemesis-interval", seconds)));
+        if (interval.filter(Duration::isZero).isPresent()) {
+            throw new UsageError("--nemesis-interval must be more than 0 seconds, but was " + nemesisInterval);
+        }
+        return interval;
     }
 
     /** Throws a {@link UsageError} if a selected fault would miss the files of nodes that get these arguments. */
     void checkDataFolder(List<String> nodeArguments) {
-        boolean wipes = parts().contains(Faults.WIPE) || parts().contains(Faults.KILL_WIPE);
+        boolean wipes = selection().names().contains(OperatorFaults.WIPE)
+                || selection().names().contains(Faults.KILL_WIPE);
         if (wipes && nodeArguments.stream().anyMatch(word -> word.split("=", 2)[0].equals(Node.DATA_DIR))) {
             throw new UsageError(
                     "--nemesis " + nemesis + " deletes files only in the folder that the workbench passes in "
@@ -69,75 +66,36 @@ final class FaultFlags {
         }
     }
 
-    /** Returns the fault plan for a run with real processes. */
-    RunPlan.FaultPlan forNodes(NodeConnectionMode nodes) {
-        return plan(
-                World.FIXED,
-                switch (nodes) {
-                    case NodeConnectionMode.OnStreams all -> names(Faults.names());
-                    case NodeConnectionMode.OnSockets all -> names(Faults.connectedNames());
-                    case NodeConnectionMode.External all
-                    when parts().stream().allMatch(Rescaler.NAME::equals) -> List.of();
-                    case NodeConnectionMode.External all when nemesis.isBlank() -> List.of();
-                    case NodeConnectionMode.External all ->
-                        throw new UsageError("--nemesis " + nemesis
-                                + " cannot be used with --connect: the only fault available for external"
-                                + " nodes is rescale");
-                });
-    }
-
-    /** Returns the fault plan for one seed of a simulation. */
-    RunPlan.FaultPlan forSimulation(long seed, World world, TestFlags.Variation variation) {
-        var known = new ArrayList<>(Faults.names());
-        known.addAll(Faults.simulatedNames());
-        var random = new RandomStreams(seed).fork("swarm");
-        if (variation == TestFlags.Variation.RELEASE_0_2) {
-            var chosen = new ArrayList<>(names(ALL_OF_RELEASE_0_2));
-            chosen.removeIf(name -> parts().contains(ALL) && random.nextBoolean() && !parts().contains(name));
-            return plan(world, chosen);
+    /** Returns the faults that can be injected into processes. Throws a {@link UsageError} if another is selected. */
+    List<String> availableFor(NodeConnectionMode nodes) {
+        if (nodes instanceof NodeConnectionMode.External
+                && !selection().without(Rescaler.NAME).names().isEmpty()) {
+            throw new UsageError("--nemesis " + nemesis
+                    + " cannot be used with --connect: the only fault available for external nodes is rescale");
         }
-        // Swarm testing: a subset per seed keeps a disruptive fault from masking the effects of the others. Faults that
-        // are named are all present in every odd seed.
-        var allowed = names(known);
-        boolean keepsNamed = seed % 2 != 0 || variation == TestFlags.Variation.NONE;
-        boolean namesGroup = parts().contains(ALL) || parts().contains(WITHOUT_CRASHES);
-        double share = namesGroup ? (double) Draws.oneOf(random, KINDS_PER_SEED) / allowed.size() : 0.5;
-        var chosen = allowed.stream()
-                .filter(name -> random.nextDouble() < share * weight(name) || (keepsNamed && parts().contains(name)))
-                .toList();
-        return plan(world, chosen.isEmpty() && !allowed.isEmpty() ? List.of(Draws.oneOf(random, allowed)) : chosen);
+        var available = nodes instanceof NodeConnectionMode.OnSockets ? Faults.connectedNames() : Faults.names();
+        requireAmong(
+                Stream.concat(available.stream(), Stream.of(Faults.KILL_WIPE)).toList());
+        return available;
     }
 
-    /** Favours the faults that aim, because they cause the changes of leader in which most bugs of replication lie. */
-    private double weight(String name) {
-        return parts().contains(ALL) && AIMED.contains(name) ? 2 : 1;
+    /** Throws a {@link UsageError} if a selected fault is unknown. */
+    void checkForSimulation() {
+        requireAmong(Stream.of(Faults.names(), Faults.simulatedNames(), Faults.optionalNames())
+                .flatMap(List::stream)
+                .toList());
     }
 
-    private List<String> names(List<String> known) {
-        if (nemesis.isBlank()) {
-            return List.of();
-        }
-        var names = new LinkedHashSet<String>();
-        for (var name : parts()) {
-            if (name.equals(ALL)) {
-                names.addAll(known);
-            } else if (name.equals(WITHOUT_CRASHES)) {
-                known.stream().filter(each -> !Faults.mayCrash(each)).forEach(names::add);
-            } else if (known.contains(name) || Faults.optionalNames().contains(name)) {
-                names.add(name);
-            } else if (!name.equals(Rescaler.NAME)) {
+    private void requireAmong(List<String> known) {
+        for (var name : selection().named()) {
+            if (!known.contains(name) && !OperatorFaults.names().contains(name)) {
                 throw unknown(name, known);
             }
         }
-        return List.copyOf(names);
-    }
-
-    private List<String> parts() {
-        return Arrays.stream(nemesis.split(",", -1)).map(String::strip).toList();
     }
 
     private static UsageError unknown(String name, List<String> known) {
-        if (Faults.simulatedNames().contains(name)) {
+        if (Faults.simulatedNames().contains(name) || name.equals(Faults.LONG_OUTAGE)) {
             return new UsageError(
                     "--nemesis " + name + " is available only in a simulation; remove it, or use maelstrom simulate");
         }
@@ -146,24 +104,8 @@ final class FaultFlags {
                     + " affects individual messages, which TCP would repair; remove it, or use --transport" + " stdio");
         }
         var all = new ArrayList<>(known);
-        all.addAll(Faults.optionalNames());
-        all.addAll(List.of(Rescaler.NAME, ALL, WITHOUT_CRASHES));
+        all.addAll(OperatorFaults.names());
+        all.addAll(List.of(FaultSelection.ALL, FaultSelection.WITHOUT_CRASHES));
         return FlagParsers.unknown("fault in --nemesis", name, all);
-    }
-
-    private RunPlan.FaultPlan plan(World world, List<String> names) {
-        long interval = FlagParsers.nanos(
-                "--nemesis-interval", Objects.requireNonNullElse(nemesisInterval, world.nemesisIntervalSeconds()));
-        if (interval == 0) {
-            throw new UsageError("--nemesis-interval must be more than 0 seconds, but was " + nemesisInterval);
-        }
-        return new RunPlan.FaultPlan(
-                names.stream().map(name -> Faults.named(name).orElseThrow()).toList(),
-                parts().contains(Rescaler.NAME),
-                interval,
-                parts().stream()
-                        .filter(name -> names.contains(name) || name.equals(Rescaler.NAME))
-                        .distinct()
-                        .toList());
     }
 }

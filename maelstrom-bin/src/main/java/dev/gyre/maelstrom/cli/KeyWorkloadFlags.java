@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.elle.ConsistencyModel;
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.core.search.World;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Objects;
@@ -22,21 +22,21 @@ final class KeyWorkloadFlags {
     @Option(
             names = "--max-txn-length",
             paramLabel = "N",
-            description = "The maximum number of operations in a transaction. Default: 4" + World.DRAWN)
+            description = "The maximum number of operations in a transaction. Default: 4" + TestFlags.DRAWN)
     private @Nullable Integer maxTxnLength;
 
     @Option(
             names = "--key-count",
             paramLabel = "N",
             description = "The number of keys in use at a time, for kafka and the transaction workloads. Default: 10"
-                    + World.DRAWN)
+                    + TestFlags.DRAWN)
     private @Nullable Integer keyCount;
 
     @Option(
             names = "--max-writes-per-key",
             paramLabel = "N",
             description = "The number of writes after which a key is replaced by a new one, for kafka and the"
-                    + " transaction workloads. Default: 16" + World.DRAWN)
+                    + " transaction workloads. Default: 16" + TestFlags.DRAWN)
     private @Nullable Integer maxWritesPerKey;
 
     /**
@@ -44,13 +44,13 @@ final class KeyWorkloadFlags {
      *
      * @throws UsageError if a value is out of range
      */
-    Workloads.Keys settings(Workloads.Keys defaults) {
-        var keys = new Workloads.Keys(
+    World.Keys settings(World.Keys defaults) {
+        var keys = new World.Keys(
                 Objects.requireNonNullElse(keyCount, defaults.count()),
                 Objects.requireNonNullElse(maxWritesPerKey, defaults.writesMax()),
                 Objects.requireNonNullElse(maxTxnLength, defaults.txnLengthMax()));
-        FlagParsers.fromOneTo(Workloads.Keys.MAX, "--max-txn-length", keys.txnLengthMax());
-        FlagParsers.fromOneTo(Workloads.Keys.MAX, "--key-count", keys.count());
+        FlagParsers.fromOneTo(World.Keys.MAX, "--max-txn-length", keys.txnLengthMax());
+        FlagParsers.fromOneTo(World.Keys.MAX, "--key-count", keys.count());
         FlagParsers.atLeastOne("--max-writes-per-key", keys.writesMax());
         return keys;
     }

@@ -1,7 +1,8 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.harness.RecoveryCheck;
-import dev.gyre.maelstrom.engine.RunPlan;
+import dev.gyre.core.search.Edition;
+import dev.gyre.workloads.engine.RunPlan;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
@@ -37,13 +38,8 @@ final class LimitFlags {
         MAJORITY
     }
 
-    /**
-     * Returns the conditions of a run.
-     *
-     * @param mayLeaveMinority whether this is one of the runs to which {@code --heal majority} applies
-     * @throws UsageError if a flag is invalid
-     */
-    RunPlan.Conditions conditions(World world, boolean mayLeaveMinority) {
+    /** Returns the limits. Throws a {@link UsageError} if they are invalid. */
+    RunPlan.Conditions conditions() {
         var init = Duration.ofNanos(FlagParsers.nanos("--init-limit", initLimit));
         var recovery = Duration.ofNanos(FlagParsers.nanos("--recovery-limit", recoveryLimit));
         boolean healsMajority = FlagParsers.constant("--heal", heal, Healed.values()) == Healed.MAJORITY;
@@ -54,7 +50,6 @@ final class LimitFlags {
             throw new UsageError(
                     "--heal majority tests recovery, which --recovery-limit 0 turns off; remove one of them");
         }
-        return new RunPlan.Conditions(
-                init, recovery, healsMajority && mayLeaveMinority, world.encodesMessages(), true, false);
+        return new RunPlan.Conditions(init, recovery, healsMajority, false, Edition.CURRENT, false);
     }
 }

@@ -1,6 +1,6 @@
 package dev.gyre.maelstrom.cli;
 
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.workloads.spec.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;

@@ -1,12 +1,13 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.simulation.SimulatedNetwork;
-import dev.gyre.maelstrom.engine.BuiltInServices;
+import dev.gyre.workloads.engine.BuiltInServices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -67,19 +68,14 @@ final class NodeNameFlags {
         return leaveRunning;
     }
 
-    /**
-     * Returns the names of the nodes, in order.
-     *
-     * @param defaultCount the number of nodes if no flag names or counts them
-     * @throws UsageError if the count or a name is invalid
-     */
-    List<String> names(int defaultCount) {
+    /** Returns the names that the flags give, if they give any. Throws a {@link UsageError} if they are invalid. */
+    Optional<List<String>> names() {
         if (nodeCount != null) {
             int count = nodeCount;
             if (count < 1 || count > NODES_MAX) {
                 throw new UsageError("--node-count must be from 1 to " + NODES_MAX + ", but was " + count);
             }
-            return IntStream.range(0, count).mapToObj(i -> "n" + i).toList();
+            return Optional.of(IntStream.range(0, count).mapToObj(i -> "n" + i).toList());
         }
         var names = new ArrayList<String>(nodesFile == null ? List.of() : fromFile(nodesFile));
         if (nodes != null) {
@@ -87,7 +83,7 @@ final class NodeNameFlags {
         }
         names.addAll(node);
         if (names.isEmpty()) {
-            return IntStream.rangeClosed(1, defaultCount).mapToObj(i -> "n" + i).toList();
+            return Optional.empty();
         }
         if (names.size() > NODES_MAX) {
             throw new UsageError("too many nodes: " + names.size() + "; the maximum is " + NODES_MAX);
@@ -96,7 +92,7 @@ final class NodeNameFlags {
         for (var name : names) {
             check(name, seen.add(name));
         }
-        return List.copyOf(names);
+        return Optional.of(List.copyOf(names));
     }
 
     private static void check(String name, boolean isNew) {

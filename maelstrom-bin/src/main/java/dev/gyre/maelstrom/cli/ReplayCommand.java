@@ -2,14 +2,15 @@ package dev.gyre.maelstrom.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gyre.maelstrom.json.Json;
-import dev.gyre.maelstrom.shrink.ScriptFile;
+import dev.gyre.core.search.Edition;
 import dev.gyre.maelstrom.store.HistoryDifference;
 import dev.gyre.maelstrom.store.HistoryFile;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.RunFiles;
 import dev.gyre.maelstrom.store.UnreadableFile;
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.json.Json;
+import dev.gyre.workloads.shrink.ScriptFile;
+import dev.gyre.workloads.text.Phrases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +64,7 @@ final class ReplayCommand extends Subcommand {
             case "simulate" -> {
                 var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
                 var report = ReplayFlagsCodec.parse(simulate, arguments, folder).replay(logs, folder);
-                if (arguments.format() < RunArguments.FORMAT) {
+                if (arguments.edition() == Edition.RELEASE_0_2) {
                     console.print(
                             "Release 0.2 stored this run. It is repeated with the same load and faults, but lin-kv"
                                     + " draws other operations now, and the final reads have changed.");

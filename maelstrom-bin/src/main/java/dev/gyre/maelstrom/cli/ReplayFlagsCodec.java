@@ -85,8 +85,8 @@ final class ReplayFlagsCodec {
     static <C> C parse(C command, RunArguments arguments, Path folder) {
         try {
             new CommandLine(command).parseArgs(arguments.flags().toArray(String[]::new));
-            if (command instanceof SimulateCommand simulate && arguments.format() < RunArguments.FORMAT) {
-                simulate.runAsRelease02();
+            if (command instanceof SimulateCommand simulate) {
+                simulate.runAs(arguments.edition());
             }
             return command;
         } catch (ParameterException e) {

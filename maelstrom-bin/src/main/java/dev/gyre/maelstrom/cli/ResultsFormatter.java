@@ -1,8 +1,8 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
-import dev.gyre.maelstrom.result.Edn;
-import dev.gyre.maelstrom.result.Results;
+import dev.gyre.workloads.result.Edn;
+import dev.gyre.workloads.result.Results;
 import java.util.ArrayList;
 import java.util.Map;
 

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
-import dev.gyre.maelstrom.result.Results;
+import dev.gyre.workloads.result.Results;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

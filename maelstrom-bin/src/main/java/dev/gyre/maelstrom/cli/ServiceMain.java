@@ -1,8 +1,8 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.host.Node;
-import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.simulate.UserService;
+import dev.gyre.workloads.simulate.Program;
 import java.util.Arrays;
 import java.util.List;
 

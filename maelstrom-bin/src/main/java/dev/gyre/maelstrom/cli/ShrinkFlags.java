@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.harness.ShrinkBudget;
-import dev.gyre.maelstrom.shrink.Shrinker;
+import dev.gyre.workloads.shrink.Shrunk;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
@@ -22,6 +22,6 @@ final class ShrinkFlags {
      */
     ShrinkBudget budget(Console console) {
         var time = Duration.ofNanos(FlagParsers.nanos("--shrink-time", seconds));
-        return new ShrinkBudget(Shrinker.RUNS_MAX, time, console.progressEveryNanos(), console::progress);
+        return new ShrinkBudget(Shrunk.RUNS_MAX, time, console.progressEveryNanos(), console::progress);
     }
 }

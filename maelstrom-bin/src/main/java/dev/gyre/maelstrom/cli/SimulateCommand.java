@@ -2,17 +2,21 @@ package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.harness.SecondJvm;
+import dev.gyre.core.search.Edition;
+import dev.gyre.core.search.Sweep;
 import dev.gyre.core.simulation.StepBudget;
 import dev.gyre.maelstrom.report.RunReport;
-import dev.gyre.maelstrom.result.SweepSummary;
-import dev.gyre.maelstrom.shrink.RunNarrative;
-import dev.gyre.maelstrom.shrink.Script;
-import dev.gyre.maelstrom.shrink.ScriptFile;
-import dev.gyre.maelstrom.shrink.ScriptRunner;
-import dev.gyre.maelstrom.shrink.Shrinker;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.StoreFolder;
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.engine.RunObserver;
+import dev.gyre.workloads.result.SweepSummary;
+import dev.gyre.workloads.shrink.RunNarrative;
+import dev.gyre.workloads.shrink.Script;
+import dev.gyre.workloads.shrink.ScriptFile;
+import dev.gyre.workloads.shrink.ScriptRunner;
+import dev.gyre.workloads.shrink.Shrunk;
+import dev.gyre.workloads.sweep.SweepTotals;
+import dev.gyre.workloads.text.Phrases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,7 +55,8 @@ import picocli.CommandLine.Spec;
 final class SimulateCommand extends Subcommand {
     private final List<String> nodeArguments;
     private final Set<String> warnings = new ConcurrentSkipListSet<>();
-    private boolean runsAsRelease02;
+    private final int cores = Runtime.getRuntime().availableProcessors();
+    private Edition edition = Edition.CURRENT;
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -116,10 +121,17 @@ final class SimulateCommand extends Subcommand {
         // Reject invalid flags before the sweep starts.
         var unusedSettings = settings(nodes, first);
         var unusedBudget = shrinking.budget(console);
-        var sweep = new Sweep(console, seed -> subject(settings(nodes, seed), nodes), repeatEvery);
-        var invalid = sweep.run(first, length);
+        var sweep = new Sweep<ScriptRunner.Outcome>(
+                (seed, purpose) -> subject(settings(nodes, seed), nodes)
+                        .runSeed(purpose != Sweep.Purpose.SINGLE, new RunObserver() {}),
+                index -> first + index,
+                length,
+                repeatEvery);
+        sweep.reportProgress(console.progressEveryNanos(), console::progress);
+        var totals = new SweepTotals();
+        var invalid = sweep.runInParallel(cores, totals::add);
         warnings.forEach(warning -> console.note("Warning: " + warning));
-        return invalid.isPresent() ? failed(nodes, invalid.get(), sweep.finished()) : sumUp(nodes, sweep, first);
+        return invalid.isPresent() ? failed(nodes, invalid.get(), sweep.passed()) : sumUp(nodes, sweep, totals, first);
     }
 
     /**
@@ -137,20 +149,13 @@ final class SimulateCommand extends Subcommand {
                 nodes.name(), nodes.program().withStepBudget(stepBudget).checkingArguments(warnings::add));
     }
 
-    /** Makes this command interpret its flags as release 0.2 did, to repeat a run that was stored then. */
-    void runAsRelease02() {
-        runsAsRelease02 = true;
+    /** Makes this command interpret its flags as the release did that has stored a run. */
+    void runAs(Edition stored) {
+        edition = stored;
     }
 
     private TestSettings settings(ProgramToSimulate nodes, long seed) {
-        return flags.simulated(nodes.name(), seed, variation());
-    }
-
-    private TestFlags.Variation variation() {
-        if (runsAsRelease02) {
-            return TestFlags.Variation.RELEASE_0_2;
-        }
-        return skipsVariation ? TestFlags.Variation.NONE : TestFlags.Variation.PER_SEED;
+        return flags.simulated(nodes.name(), seed, !skipsVariation, edition);
     }
 
     /** Returns whether seeds are repeated in a second JVM. The example nodes are known to be deterministic. */
@@ -170,7 +175,12 @@ final class SimulateCommand extends Subcommand {
 
     private List<String> transcribe(ProgramToSimulate nodes, long first, int count) {
         return LongStream.range(first, first + count)
-                .mapToObj(seed -> settings(nodes, seed).subject(nodes.program()).transcribe())
+                .mapToObj(seed -> settings(nodes, seed)
+                        .subject(nodes.program())
+                        .transcribe()
+                        .transcript()
+                        .orElseThrow()
+                        .lines())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -182,16 +192,18 @@ final class SimulateCommand extends Subcommand {
     }
 
     /** Reports a sweep in which no single seed was invalid, and returns the exit code. */
-    private int sumUp(ProgramToSimulate nodes, Sweep sweep, long first) throws IOException, InterruptedException {
-        var summary = sweep.summary();
+    private int sumUp(ProgramToSimulate nodes, Sweep<?> sweep, SweepTotals totals, long first)
+            throws IOException, InterruptedException {
+        long wallNanos = sweep.elapsedNanos();
+        var summary = totals.summary();
         if (usesSecondJvm()) {
-            summary.addSecondJvm(differenceInSecondJvm(nodes, first, Math.min(sweep.finished(), SecondJvm.SEEDS)));
+            summary.addSecondJvm(differenceInSecondJvm(nodes, first, Math.min(sweep.passed(), SecondJvm.SEEDS)));
         }
         if (summary.validity() != Validity.VALID) {
             summary.sentences().forEach(console::print);
             console.print("");
         }
-        console.print(sweep.speed());
+        console.print(totals.speed(wallNanos, cores));
         console.print("");
         summary.lines().forEach(console::print);
         var example = summary.failingSeed();
@@ -208,21 +220,21 @@ final class SimulateCommand extends Subcommand {
     }
 
     /** Runs a failing seed again with full recording, reports it, shrinks it, and returns the exit code. */
-    private int failed(ProgramToSimulate nodes, Sweep.Seed seed, int before) throws IOException, InterruptedException {
+    private int failed(ProgramToSimulate nodes, Sweep.Seed<ScriptRunner.Outcome> seed, int before)
+            throws IOException, InterruptedException {
         var settings = settings(nodes, seed.number());
         var report = record(settings, nodes, Optional.empty());
-        seed.results().sentences().forEach(console::print);
+        seed.trial().results().sentences().forEach(console::print);
         console.print("");
         console.print("Seed " + seed.number() + " failed"
                 + (before == 0 ? "" : "; the " + Phrases.count(before, "seed") + " before it passed") + ". See "
                 + report.folder().resolve(RunReport.INDEX));
         console.print(settings.describeWorld());
-        boolean isSame = report.results().map().equals(seed.results().map());
+        boolean isSame = report.results().map().equals(seed.trial().results().map());
         if (!isSame) {
             console.print(SweepSummary.notDeterministic(seed.number()));
-            subject(settings, nodes)
-                    .runTwice()
-                    .difference()
+            var subject = subject(settings, nodes);
+            Sweep.difference(subject.transcribe(), subject.transcribe())
                     .ifPresent(text -> console.print("The first difference: " + text));
         } else if (usesSecondJvm()) {
             differenceInSecondJvm(nodes, seed.number(), 1).ifPresent(console::print);
@@ -233,7 +245,7 @@ final class SimulateCommand extends Subcommand {
             shrink(report.folder().path(), settings, nodes, Optional.empty(), shrinking);
             console.print("");
         }
-        return conclude(seed.results().validity());
+        return conclude(seed.trial().results().validity());
     }
 
     private void printReplay(String heading, StoreFolder folder) {
@@ -250,7 +262,7 @@ final class SimulateCommand extends Subcommand {
     private RunArguments arguments(TestSettings settings) {
         var parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
         var arguments = ReplayFlagsCodec.of(parsed, settings.plan().random().seed(), nodeArguments);
-        return runsAsRelease02 ? new RunArguments(arguments.command(), arguments.flags(), nodeArguments, 1) : arguments;
+        return arguments.withEdition(edition);
     }
 
     /**
@@ -262,7 +274,7 @@ final class SimulateCommand extends Subcommand {
     private Optional<TestRunner.Report> shrink(
             Path folder, TestSettings settings, ProgramToSimulate nodes, Optional<Script> script, ShrinkFlags limit)
             throws IOException {
-        var shrunk = Shrinker.shrink(
+        var shrunk = Shrunk.of(
                 subject(settings, nodes), script, script(folder.resolve(RunReport.SHRUNK)), limit.budget(console));
         if (shrunk.isEmpty()) {
             return Optional.empty();
@@ -305,7 +317,7 @@ final class SimulateCommand extends Subcommand {
 
     /** Returns the settings needed to check a stored history. */
     TestSettings settingsForAnalysis() {
-        return flags.simulated("", flags.seed().orElse(0L), variation());
+        return flags.simulated("", flags.seed().orElse(0L), !skipsVariation, edition);
     }
 
     /** Repeats a stored run from its script if the folder has one, and otherwise from its seed. */

@@ -1,9 +1,9 @@
 package dev.gyre.maelstrom.cli;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
-import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.store.RunFiles;
 import dev.gyre.maelstrom.store.StoredRuns;
+import dev.gyre.workloads.json.Json;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
-import dev.gyre.maelstrom.result.Results;
 import dev.gyre.maelstrom.store.UnreadableFile;
+import dev.gyre.workloads.result.Results;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

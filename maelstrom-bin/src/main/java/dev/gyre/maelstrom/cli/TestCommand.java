@@ -2,8 +2,8 @@ package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
 import dev.gyre.maelstrom.process.DefaultSeedSource;
-import dev.gyre.maelstrom.text.Phrases;
 import dev.gyre.net.NetSettings;
+import dev.gyre.workloads.text.Phrases;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.core.search.Edition;
+import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
-import dev.gyre.core.simulation.RandomStreams;
-import dev.gyre.maelstrom.engine.RunPlan;
-import dev.gyre.maelstrom.result.Availability;
-import dev.gyre.maelstrom.workload.Topology;
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.workloads.result.Availability;
+import dev.gyre.workloads.spec.Topology;
+import dev.gyre.workloads.spec.Workloads;
+import dev.gyre.workloads.sweep.TestSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -18,6 +18,9 @@ import picocli.CommandLine.Option;
 
 /** The Maelstrom flags shared by {@code test} and {@code simulate}, and their conversion to settings. */
 final class TestFlags {
+    /** The end of the help text of a flag whose default is a part of the world. */
+    static final String DRAWN = "; simulate draws it for each seed.";
+
     private static final double NANOS_PER_MILLI = 1e6;
     private static final double LATENCY_MAX_MILLIS = 1e6;
 
@@ -43,13 +46,13 @@ final class TestFlags {
     @Option(
             names = "--time-limit",
             paramLabel = "SECONDS",
-            description = "How long clients send operations. Default: 60" + World.DRAWN)
+            description = "How long clients send operations. Default: 60" + DRAWN)
     private @Nullable Double timeLimit;
 
     @Option(
             names = "--rate",
             paramLabel = "HZ",
-            description = "The average number of operations per second, over all workers. Default: 5" + World.DRAWN)
+            description = "The average number of operations per second, over all workers. Default: 5" + DRAWN)
     private @Nullable Double rate;
 
     @Option(
@@ -57,21 +60,21 @@ final class TestFlags {
             paramLabel = "N",
             description = "The number of client workers, each of which runs one operation at a time: a number,"
                     + " or a multiple of the node count such as 2n. Worker i talks to node i modulo the"
-                    + " node count. Default: 1n" + World.DRAWN)
+                    + " node count. Default: 1n" + DRAWN)
     private @Nullable String concurrency;
 
     @Option(
             names = "--latency",
             paramLabel = "MILLIS",
             description = "The average latency of messages between nodes. Client messages have no latency. Default: 0"
-                    + World.DRAWN)
+                    + DRAWN)
     private @Nullable Double latency;
 
     @Option(
             names = "--latency-dist",
             paramLabel = "KIND",
             description = "The latency distribution: constant, uniform (0 to twice the mean) or exponential."
-                    + " Default: constant" + World.DRAWN)
+                    + " Default: constant" + DRAWN)
     private @Nullable String latencyDistribution;
 
     @Mixin
@@ -126,16 +129,6 @@ final class TestFlags {
                     + " ${DEFAULT-VALUE}.")
     private double finalWait;
 
-    /** How the runs of a simulation differ from each other. */
-    enum Variation {
-        /** Each seed draws its {@link World}. */
-        PER_SEED,
-        /** All seeds have Maelstrom's defaults. */
-        NONE,
-        /** As in release 0.2, whose stored runs must replay unchanged: without the later faults and checks too. */
-        RELEASE_0_2
-    }
-
     /** Supplies the workload names to the help text. */
     static final class WorkloadNames implements Iterable<String> {
         @Override
@@ -176,49 +169,38 @@ final class TestFlags {
                         + " starts new nodes and --connect uses running ones; specify only one of them");
             }
             var all = places.entrySet().stream().map(String::valueOf).toList();
-            return settingsOf(List.copyOf(places.keySet()), all, runSeed, placement);
+            return standalone(Optional.of(List.copyOf(places.keySet())), all, runSeed, placement);
         }
         faults.checkDataFolder(binaryArguments);
-        var names = nodes.names(World.FIXED.nodeCount());
+        var names = nodes.names();
         var command = NodeCommand.of(Optional.ofNullable(bin), service, binaryArguments);
-        return settingsOf(names, command, runSeed, placement);
+        return standalone(names, command, runSeed, placement);
     }
 
-    private TestSettings settingsOf(
-            List<String> names, List<String> command, long runSeed, NodeConnectionMode placement) {
-        var conditions = limits.conditions(World.FIXED, true).standalone();
-        if (conditions.healsOnlyMajority() && placement instanceof NodeConnectionMode.External) {
+    private TestSettings standalone(
+            Optional<List<String>> names, List<String> command, long runSeed, NodeConnectionMode placement) {
+        if (limits.conditions().healsOnlyMajority() && placement instanceof NodeConnectionMode.External) {
             throw new UsageError("--heal majority cannot be used with --connect: external nodes cannot be made faulty");
         }
-        return settingsOf(
-                command, World.FIXED, plan(names, World.FIXED, faults.forNodes(placement), runSeed, conditions));
+        var available = faults.availableFor(placement);
+        return settingsOf(command, spec(names).standalone(runSeed, available));
     }
 
     /**
      * Returns the settings of a simulated run.
      *
      * @param program the name of the program that the nodes run
+     * @param varies whether the seed draws its world
      * @throws UsageError if the flags are invalid
      */
-    TestSettings simulated(String program, long runSeed, Variation variation) {
-        var world = variation == Variation.PER_SEED ? World.draw(runSeed, Optional.ofNullable(timeLimit)) : World.FIXED;
-        if (availability != null) { // a share of successful operations can be promised only for a given load
-            world = world.withFixedLoad();
-        }
-        var conditions = limits.conditions(world, runSeed % 2 != 0);
-        var breaks = faults.forSimulation(runSeed, world, variation);
-        if (variation == Variation.RELEASE_0_2) {
-            conditions = new RunPlan.Conditions(conditions.initLimit(), Duration.ZERO, false, false, false, false);
-        }
-        return settingsOf(
-                List.of(program), world, plan(nodes.names(world.nodeCount()), world, breaks, runSeed, conditions));
+    TestSettings simulated(String program, long runSeed, boolean varies, Edition edition) {
+        faults.checkForSimulation();
+        return settingsOf(List.of(program), spec(nodes.names()).simulated(runSeed, varies, edition));
     }
 
     /** Returns the settings needed to check a stored history. The node executable need not exist. */
     TestSettings settingsForAnalysis() {
-        var names = nodes.names(World.FIXED.nodeCount());
-        var calm = new RunPlan.FaultPlan(List.of(), 1);
-        return settingsOf(List.of(), World.FIXED, plan(names, World.FIXED, calm, 0, RunPlan.Conditions.DEFAULT));
+        return settingsOf(List.of(), spec(nodes.names()).standalone(0, List.of()));
     }
 
     /** Returns whether {@code --bin} was given. */
@@ -236,56 +218,49 @@ final class TestFlags {
         return name.toString();
     }
 
-    private TestSettings settingsOf(List<String> command, World world, RunPlan plan) {
-        var topologyNamed = FlagParsers.constant("topology", topology, Topology.values());
-        var clients = new Workloads.Clients(
-                plan.load().workers(),
-                plan.load().ratePerSecond(),
-                plan.latency().meanNanos(),
-                faults.leaveNodesUp());
-        var options = new Workloads.Settings(
-                plan.nodes(), topologyNamed, clients, keys.settings(world.keys()), keys.models());
-        if (Workloads.create(workload, options).isEmpty()) {
+    private TestSettings settingsOf(List<String> command, TestSpec.Drawn drawn) {
+        return new TestSettings(
+                command, workload, drawn.options(), drawn.plan(), requiredAvailability(), nodes.leaveRunning(), logs);
+    }
+
+    private TestSpec spec(Optional<List<String>> names) {
+        if (!Workloads.names().contains(workload)) {
             throw FlagParsers.unknown("workload", workload, Workloads.names());
         }
         FlagParsers.atLeastOne("--test-count", testCount);
-        return new TestSettings(command, workload, options, plan, requiredAvailability(), nodes.leaveRunning(), logs);
-    }
-
-    private RunPlan plan(
-            List<String> names, World world, RunPlan.FaultPlan breaks, long runSeed, RunPlan.Conditions conditions) {
-        if (conditions.healsOnlyMajority() && names.size() < 3) {
+        var conditions = limits.conditions();
+        if (conditions.healsOnlyMajority() && names.isPresent() && names.get().size() < 3) {
             throw new UsageError(
                     "--heal majority needs at least 3 nodes, so that a majority can spare one, but there are "
-                            + names.size());
+                            + names.get().size());
         }
-        return new RunPlan(
-                names, load(names.size(), world), latencyModel(world), breaks, new RandomStreams(runSeed), conditions);
+        var shape = FlagParsers.constant("topology", topology, Topology.values());
+        var wait = Duration.ofNanos(FlagParsers.nanos("--final-wait", finalWait));
+        return new TestSpec(
+                workload,
+                new TestSpec.Cluster(
+                        names, shape, this::latencyModel, latency != null, faults.selection(), faults.interval()),
+                load(),
+                new TestSpec.Checks(keys.models(), requiredAvailability(), wait, conditions));
     }
 
-    private RunPlan.Load load(int count, World world) {
-        double perSecond = Objects.requireNonNullElse(rate, world.rate());
-        if (!(perSecond >= 0 && perSecond <= 1e6)) {
-            throw new UsageError("--rate must be from 0 to 1000000 operations per second, but was " + perSecond);
+    private TestSpec.Load load() {
+        if (rate != null && !(rate >= 0 && rate <= 1e6)) {
+            throw new UsageError("--rate must be from 0 to 1000000 operations per second, but was " + rate);
         }
-        // The time limit of a world is made for its rate.
-        double usualSeconds = (rate == null ? world : World.FIXED).timeLimitSeconds();
-        return new RunPlan.Load(
-                concurrency == null ? count * world.workersPerNode() : FlagParsers.workers(concurrency, count),
-                perSecond,
-                FlagParsers.nanos("--time-limit", Objects.requireNonNullElse(timeLimit, usualSeconds)),
-                FlagParsers.nanos("--final-wait", finalWait),
-                // Without such faults every request should be answered, and a given latency may need the whole timeout.
-                (faults.leaveNodesUp() || latency != null ? World.FIXED : world)
-                        .patience()
-                        .toNanos());
+        return new TestSpec.Load(
+                Optional.ofNullable(concurrency).map(text -> count -> FlagParsers.workers(text, count)),
+                Optional.ofNullable(rate),
+                Optional.ofNullable(timeLimit)
+                        .map(seconds -> Duration.ofNanos(FlagParsers.nanos("--time-limit", seconds))),
+                keys::settings);
     }
 
-    private Latency latencyModel(World world) {
+    private Latency latencyModel(Latency drawn) {
         if (latency != null && !(latency >= 0 && latency <= LATENCY_MAX_MILLIS)) {
             throw new UsageError("--latency must be from 0 to 1000000 milliseconds, but was " + latency);
         }
-        var usual = (latency == null ? world : World.FIXED).latency();
+        var usual = latency == null ? drawn : World.FIXED.latency();
         return new Latency(
                 latencyDistribution == null
                         ? usual.distribution()

@@ -2,14 +2,6 @@ package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.elle.ConsistencyModel;
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.maelstrom.engine.BuiltInServices;
-import dev.gyre.maelstrom.engine.ClusterHost;
-import dev.gyre.maelstrom.engine.HistoryEvent;
-import dev.gyre.maelstrom.engine.NodeEvent;
-import dev.gyre.maelstrom.engine.Run;
-import dev.gyre.maelstrom.engine.RunObserver;
-import dev.gyre.maelstrom.engine.RunResult;
-import dev.gyre.maelstrom.journal.JournalEntry;
 import dev.gyre.maelstrom.process.ExternalClusterHost;
 import dev.gyre.maelstrom.process.ProcessClusterHost;
 import dev.gyre.maelstrom.process.ProcessDriver;
@@ -17,17 +9,25 @@ import dev.gyre.maelstrom.process.ProcessSpec;
 import dev.gyre.maelstrom.process.ServerNetwork;
 import dev.gyre.maelstrom.report.FailureView;
 import dev.gyre.maelstrom.report.RunReport;
-import dev.gyre.maelstrom.result.Results;
-import dev.gyre.maelstrom.shrink.Script;
-import dev.gyre.maelstrom.shrink.ScriptFile;
-import dev.gyre.maelstrom.shrink.ScriptRunner;
-import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.RunFiles;
 import dev.gyre.maelstrom.store.StoreFolder;
-import dev.gyre.maelstrom.text.Phrases;
-import dev.gyre.maelstrom.workload.Workload;
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.workloads.engine.BuiltInServices;
+import dev.gyre.workloads.engine.ClusterHost;
+import dev.gyre.workloads.engine.HistoryEvent;
+import dev.gyre.workloads.engine.NodeEvent;
+import dev.gyre.workloads.engine.Run;
+import dev.gyre.workloads.engine.RunObserver;
+import dev.gyre.workloads.engine.RunResult;
+import dev.gyre.workloads.journal.JournalEntry;
+import dev.gyre.workloads.result.Results;
+import dev.gyre.workloads.shrink.Script;
+import dev.gyre.workloads.shrink.ScriptFile;
+import dev.gyre.workloads.shrink.ScriptRunner;
+import dev.gyre.workloads.simulate.Program;
+import dev.gyre.workloads.spec.WorkloadSpec;
+import dev.gyre.workloads.spec.Workloads;
+import dev.gyre.workloads.text.Phrases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -174,7 +174,7 @@ record TestRunner(Path store, Console console) {
     private <I, O> RunResult<I, O> execute(
             TestSettings settings,
             NodeConnectionMode placement,
-            Workload<I, O> workload,
+            WorkloadSpec<I, O> workload,
             StoreFolder folder,
             RunObserver observer)
             throws IOException, InterruptedException {
@@ -203,7 +203,7 @@ record TestRunner(Path store, Console console) {
 
     private <I, O> RunResult<I, O> drive(
             TestSettings settings,
-            Workload<I, O> workload,
+            WorkloadSpec<I, O> workload,
             ClusterHost host,
             BlockingQueue<NodeEvent> events,
             RunObserver observer)

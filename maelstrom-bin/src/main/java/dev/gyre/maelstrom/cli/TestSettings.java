@@ -1,12 +1,12 @@
 package dev.gyre.maelstrom.cli;
 
-import dev.gyre.maelstrom.engine.RunPlan;
-import dev.gyre.maelstrom.result.Availability;
-import dev.gyre.maelstrom.shrink.Script;
-import dev.gyre.maelstrom.shrink.ScriptRunner;
-import dev.gyre.maelstrom.simulate.Program;
-import dev.gyre.maelstrom.text.Phrases;
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.workloads.engine.RunPlan;
+import dev.gyre.workloads.result.Availability;
+import dev.gyre.workloads.shrink.Script;
+import dev.gyre.workloads.shrink.ScriptRunner;
+import dev.gyre.workloads.simulate.Program;
+import dev.gyre.workloads.spec.Workloads;
+import dev.gyre.workloads.text.Phrases;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

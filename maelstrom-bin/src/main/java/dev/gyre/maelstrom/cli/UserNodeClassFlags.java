@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
-import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.simulate.UserService;
+import dev.gyre.workloads.simulate.Program;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

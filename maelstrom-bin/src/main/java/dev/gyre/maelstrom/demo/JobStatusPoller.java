@@ -2,7 +2,7 @@ package dev.gyre.maelstrom.demo;
 
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.demo.WordCountNodes.Status;
-import dev.gyre.maelstrom.engine.NodeLifecycle;
+import dev.gyre.workloads.engine.NodeLifecycle;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.demo;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.gyre.maelstrom.json.Json;
+import dev.gyre.workloads.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

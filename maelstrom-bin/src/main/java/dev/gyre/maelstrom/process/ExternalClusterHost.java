@@ -1,10 +1,10 @@
 package dev.gyre.maelstrom.process;
 
 import dev.gyre.core.simulation.Letter;
-import dev.gyre.maelstrom.engine.ClusterHost;
-import dev.gyre.maelstrom.engine.LineDecoder;
-import dev.gyre.maelstrom.engine.NodeEvent;
 import dev.gyre.net.Address;
+import dev.gyre.workloads.engine.ClusterHost;
+import dev.gyre.workloads.engine.LineDecoder;
+import dev.gyre.workloads.engine.NodeEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

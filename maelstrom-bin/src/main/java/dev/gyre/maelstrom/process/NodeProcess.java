@@ -2,8 +2,8 @@ package dev.gyre.maelstrom.process;
 
 import dev.gyre.core.host.Node;
 import dev.gyre.core.simulation.Letter;
-import dev.gyre.maelstrom.engine.LineDecoder;
-import dev.gyre.maelstrom.engine.NodeEvent;
+import dev.gyre.workloads.engine.LineDecoder;
+import dev.gyre.workloads.engine.NodeEvent;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.gyre.maelstrom.process;
 
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
-import dev.gyre.maelstrom.engine.ClusterHost;
-import dev.gyre.maelstrom.engine.NodeEvent;
-import dev.gyre.maelstrom.json.Json;
+import dev.gyre.workloads.engine.ClusterHost;
+import dev.gyre.workloads.engine.NodeEvent;
+import dev.gyre.workloads.json.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.process;
 
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.maelstrom.engine.NodeEvent;
+import dev.gyre.workloads.engine.NodeEvent;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;

@@ -2,10 +2,10 @@ package dev.gyre.maelstrom.process;
 
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.SimulatedNetwork;
-import dev.gyre.maelstrom.engine.BuiltInServices;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
+import dev.gyre.workloads.engine.BuiltInServices;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

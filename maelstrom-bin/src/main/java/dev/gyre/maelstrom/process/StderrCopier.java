@@ -1,6 +1,6 @@
 package dev.gyre.maelstrom.process;
 
-import dev.gyre.maelstrom.engine.NodeEvent.Line;
+import dev.gyre.workloads.engine.NodeEvent.Line;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,7 +2,7 @@ package dev.gyre.maelstrom.process;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.Latency;
-import dev.gyre.maelstrom.json.Json;
+import dev.gyre.workloads.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.report;
 
-import dev.gyre.maelstrom.journal.JournalEntry;
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.journal.JournalEntry;
+import dev.gyre.workloads.text.Phrases;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.report;
 
 import dev.gyre.maelstrom.report.DiagramEvent.Fate;
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.text.Phrases;
 import java.util.List;
 import java.util.function.IntToDoubleFunction;
 

@@ -1,11 +1,11 @@
 package dev.gyre.maelstrom.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gyre.maelstrom.journal.JournalEntry;
-import dev.gyre.maelstrom.journal.JournalEntry.Dropped;
-import dev.gyre.maelstrom.journal.JournalEntry.Received;
-import dev.gyre.maelstrom.journal.JournalEntry.Sent;
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.journal.JournalEntry;
+import dev.gyre.workloads.journal.JournalEntry.Dropped;
+import dev.gyre.workloads.journal.JournalEntry.Received;
+import dev.gyre.workloads.journal.JournalEntry.Sent;
+import dev.gyre.workloads.text.Phrases;
 
 /**
  * The part of a journal entry that a diagram keeps, with the body cut to a bounded length.

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.report;
 
-import dev.gyre.maelstrom.result.Story;
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.result.Story;
+import dev.gyre.workloads.text.Phrases;
 import java.util.List;
 
 /** Renders the parts of the main page that explain a failure. */

@@ -1,6 +1,6 @@
 package dev.gyre.maelstrom.report;
 
-import dev.gyre.maelstrom.result.Story;
+import dev.gyre.workloads.result.Story;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

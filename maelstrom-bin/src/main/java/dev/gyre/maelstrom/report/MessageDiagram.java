@@ -1,6 +1,6 @@
 package dev.gyre.maelstrom.report;
 
-import dev.gyre.maelstrom.journal.JournalEntry;
+import dev.gyre.workloads.journal.JournalEntry;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.report;
 
 import dev.gyre.maelstrom.report.DiagramColumns.Column;
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.text.Phrases;
 import java.util.List;
 
 /** Draws a Lamport diagram. */

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.report;
 
-import dev.gyre.maelstrom.journal.JournalEntry;
-import dev.gyre.maelstrom.journal.JournalReader;
+import dev.gyre.workloads.journal.JournalEntry;
+import dev.gyre.workloads.journal.JournalReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.gyre.maelstrom.report;
 
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.text.Phrases;
 import java.util.List;
 import java.util.function.ObjIntConsumer;
 

@@ -3,7 +3,7 @@ package dev.gyre.maelstrom.report;
 import dev.gyre.maelstrom.report.OperationView.Kind;
 import dev.gyre.maelstrom.report.TimelineLayout.Box;
 import dev.gyre.maelstrom.report.TimelineLayout.Moment;
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.text.Phrases;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -8,6 +8,7 @@ import dev.gyre.core.simulation.NodeOutput;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.core.simulation.Timeline;
+import dev.gyre.workloads.simulate.Program;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.GenericSignatureFormatError;
 import java.lang.reflect.InvocationTargetException;

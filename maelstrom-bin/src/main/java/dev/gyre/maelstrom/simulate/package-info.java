@@ -1,5 +1,2 @@
-/**
- * Runs tests in virtual time, with the nodes inside this process. A seed determines a run completely. This package
- * depends on {@code engine} and on core's simulator.
- */
+/** Finds the code that simulated nodes run: an example by its name, or the user's service on a class path. */
 package dev.gyre.maelstrom.simulate;

@@ -1,9 +1,9 @@
 package dev.gyre.maelstrom.store;
 
-import dev.gyre.maelstrom.edn.EdnJson;
-import dev.gyre.maelstrom.edn.EdnValue;
-import dev.gyre.maelstrom.edn.EdnValue.Keyword;
-import dev.gyre.maelstrom.engine.HistoryEvent;
+import dev.gyre.workloads.edn.EdnJson;
+import dev.gyre.workloads.edn.EdnValue;
+import dev.gyre.workloads.edn.EdnValue.Keyword;
+import dev.gyre.workloads.engine.HistoryEvent;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

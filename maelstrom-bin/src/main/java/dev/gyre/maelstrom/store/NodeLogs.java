@@ -1,6 +1,6 @@
 package dev.gyre.maelstrom.store;
 
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.text.Phrases;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStreamWriter;

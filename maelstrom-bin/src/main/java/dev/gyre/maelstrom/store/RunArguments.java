@@ -2,7 +2,8 @@ package dev.gyre.maelstrom.store;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.gyre.maelstrom.json.Json;
+import dev.gyre.core.search.Edition;
+import dev.gyre.workloads.json.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -20,7 +21,7 @@ import java.util.List;
  */
 public record RunArguments(String command, List<String> flags, List<String> nodeArguments, int format) {
     /** The format in which the flags that a simulation leaves out are drawn from its seed. */
-    public static final int FORMAT = 2;
+    public static final int FORMAT = 3;
 
     /** The name of the file in a run's folder. */
     public static final String FILE = "run.json";
@@ -34,6 +35,25 @@ public record RunArguments(String command, List<String> flags, List<String> node
     /** Creates arguments in the current format. */
     public RunArguments(String command, List<String> flags, List<String> nodeArguments) {
         this(command, flags, nodeArguments, FORMAT);
+    }
+
+    /** Returns the rules by which the seed of a simulation became this run. */
+    public Edition edition() {
+        return switch (format) {
+            case 1 -> Edition.RELEASE_0_2;
+            case 2 -> Edition.RELEASE_0_3;
+            default -> Edition.CURRENT;
+        };
+    }
+
+    /** Returns these arguments with the format of an edition. */
+    public RunArguments withEdition(Edition edition) {
+        int stored = switch (edition) {
+            case RELEASE_0_2 -> 1;
+            case RELEASE_0_3 -> 2;
+            case CURRENT -> FORMAT;
+        };
+        return new RunArguments(command, flags, nodeArguments, stored);
     }
 
     /** Writes the arguments to a run's folder. */

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.store;
 
-import dev.gyre.maelstrom.engine.HistoryEvent;
-import dev.gyre.maelstrom.json.Json;
+import dev.gyre.workloads.engine.HistoryEvent;
+import dev.gyre.workloads.json.Json;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;

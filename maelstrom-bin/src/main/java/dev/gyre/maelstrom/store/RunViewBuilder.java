@@ -4,13 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.history.Operation;
-import dev.gyre.maelstrom.engine.HistoryEvent;
-import dev.gyre.maelstrom.engine.RunResult;
 import dev.gyre.maelstrom.report.FaultWindow;
 import dev.gyre.maelstrom.report.OperationView;
 import dev.gyre.maelstrom.report.OperationView.Kind;
-import dev.gyre.maelstrom.result.FaultSpan;
-import dev.gyre.maelstrom.workload.Workload;
+import dev.gyre.workloads.engine.HistoryEvent;
+import dev.gyre.workloads.engine.RunResult;
+import dev.gyre.workloads.result.FaultSpan;
+import dev.gyre.workloads.spec.WorkloadSpec;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,7 +49,7 @@ final class RunViewBuilder {
                 .toList();
     }
 
-    private static <I, O> OperationView view(Workload<I, O> workload, Operation<I, O> operation) {
+    private static <I, O> OperationView view(WorkloadSpec<I, O> workload, Operation<I, O> operation) {
         var input = operation.input();
         return new OperationView(
                 operation.process(),

@@ -6,23 +6,23 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.history.Operation;
+import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
-import dev.gyre.maelstrom.engine.RunObserver;
-import dev.gyre.maelstrom.engine.RunPlan;
-import dev.gyre.maelstrom.engine.RunResult;
-import dev.gyre.maelstrom.nemesis.Faults;
 import dev.gyre.maelstrom.simulate.Programs;
-import dev.gyre.maelstrom.simulate.Simulator;
 import dev.gyre.maelstrom.store.HistoryFile;
 import dev.gyre.maelstrom.store.JepsenFiles;
 import dev.gyre.maelstrom.store.UnreadableFile;
-import dev.gyre.maelstrom.workload.Topology;
-import dev.gyre.maelstrom.workload.Workload;
-import dev.gyre.maelstrom.workload.Workloads;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
+import dev.gyre.workloads.engine.RunObserver;
+import dev.gyre.workloads.engine.RunPlan;
+import dev.gyre.workloads.engine.RunResult;
+import dev.gyre.workloads.simulate.Simulator;
+import dev.gyre.workloads.spec.Topology;
+import dev.gyre.workloads.spec.WorkloadSpec;
+import dev.gyre.workloads.spec.Workloads;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +65,7 @@ class StoredHistoryTest {
         });
     }
 
-    private static <I, O> RunResult<I, O> run(String name, Workload<I, O> workload, long seed) {
+    private static <I, O> RunResult<I, O> run(String name, WorkloadSpec<I, O> workload, long seed) {
         var plan = new RunPlan(
                 SETTINGS.nodes(),
                 new RunPlan.Load(3, 40, 20 * SECOND, 5 * SECOND),
@@ -86,7 +86,7 @@ class StoredHistoryTest {
         return Simulator.run(plan, workload, program, new RunObserver() {}).result();
     }
 
-    private <I, O> void roundTrip(String workload, RunResult<I, O> run, Workload<?, ?> fresh) throws Exception {
+    private <I, O> void roundTrip(String workload, RunResult<I, O> run, WorkloadSpec<?, ?> fresh) throws Exception {
         var file = folder.resolve(HistoryFile.NAME);
         HistoryFile.write(file, run.events());
         assertThat(HistoryFile.read(file)).isEqualTo(HistoryFile.read(file)).hasSameSizeAs(run.events());
@@ -111,12 +111,12 @@ class StoredHistoryTest {
         assertThat(again).isEqualTo(verdict.validity() + " " + verdict.sentence() + " " + verdict.details());
     }
 
-    private <I, O> String check(Workload<I, O> fresh) throws Exception {
+    private <I, O> String check(WorkloadSpec<I, O> fresh) throws Exception {
         var verdict = fresh.check(StoredHistory.read(folder, fresh));
         return verdict.validity() + " " + verdict.sentence() + " " + verdict.details();
     }
 
-    private static <I, O> String shown(Workload<I, O> workload, Operation<I, O> it) {
+    private static <I, O> String shown(WorkloadSpec<I, O> workload, Operation<I, O> it) {
         var outcome = it.outcome() instanceof Outcome.Ok<O>(O output)
                 ? String.valueOf(output)
                 : it.outcome().toString();

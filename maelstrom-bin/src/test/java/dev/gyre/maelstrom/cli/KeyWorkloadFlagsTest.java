@@ -3,7 +3,9 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.checker.elle.ConsistencyModel;
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.core.search.Edition;
+import dev.gyre.core.search.World;
+import dev.gyre.workloads.spec.Workloads;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -11,7 +13,7 @@ class KeyWorkloadFlagsTest {
     private static TestSettings settings(String... arguments) {
         var flags = new TestFlags();
         CommandLine.populateCommand(flags, arguments);
-        return flags.simulated("node", 1, TestFlags.Variation.NONE);
+        return flags.simulated("node", 1, false, Edition.CURRENT);
     }
 
     @Test
@@ -41,7 +43,7 @@ class KeyWorkloadFlagsTest {
                         "2n")
                 .options();
 
-        assertThat(options.keys()).isEqualTo(new Workloads.Keys(3, 7, 2));
+        assertThat(options.keys()).isEqualTo(new World.Keys(3, 7, 2));
         assertThat(options.clients()).isEqualTo(new Workloads.Clients(10, 30, 20_000_000, true));
     }
 

@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.search.Edition;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -48,7 +49,7 @@ class MaelstromCommandsTest extends CommandLineTest {
     private static TestSettings settings(String... flags) {
         var command = new TestFlags();
         new CommandLine(command).parseArgs(flags);
-        return command.simulated("x", 1, TestFlags.Variation.NONE);
+        return command.simulated("x", 1, false, Edition.CURRENT);
     }
 
     @Test

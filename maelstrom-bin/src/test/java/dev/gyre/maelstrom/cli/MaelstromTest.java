@@ -2,7 +2,7 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.workloads.spec.Workloads;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -2,9 +2,9 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.maelstrom.workload.Workloads;
 import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.Slow;
+import dev.gyre.workloads.spec.Workloads;
 import java.io.File;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

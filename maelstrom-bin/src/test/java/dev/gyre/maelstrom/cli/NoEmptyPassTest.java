@@ -3,9 +3,9 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.maelstrom.fixture.UselessNode;
-import dev.gyre.maelstrom.workload.Workloads;
 import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
+import dev.gyre.workloads.spec.Workloads;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.parallel.Execution;

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.gyre.examples.broadcast.BroadcastNode;
 import dev.gyre.maelstrom.fixture.FixtureNode;
-import dev.gyre.maelstrom.json.Json;
 import dev.gyre.testsupport.ReleaseCheck;
 import dev.gyre.testsupport.Slow;
+import dev.gyre.workloads.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

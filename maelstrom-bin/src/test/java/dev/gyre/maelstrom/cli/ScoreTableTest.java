@@ -3,8 +3,8 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.checker.Validity;
-import dev.gyre.maelstrom.result.Results;
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.workloads.result.Results;
+import dev.gyre.workloads.spec.Workloads;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,10 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.harness.RecoveryCheck;
+import dev.gyre.core.search.Edition;
 import dev.gyre.core.simulation.Latency;
-import dev.gyre.maelstrom.engine.RunPlan;
 import dev.gyre.testsupport.Slow;
+import dev.gyre.workloads.engine.RunPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -144,6 +145,18 @@ class SimulatedWorldsTest extends CommandLineTest {
     }
 
     @Test
+    void runOfRelease03IsReplayedWithTheSameHistory() throws IOException {
+        var stored = Files.createDirectories(folder().resolve("old"));
+        Files.writeString(stored.resolve("run.json"), """
+                {"format": 2, "command": "simulate", "node-arguments": [],
+                 "flags": ["--workload", "echo", "--bin", "echo", "--nemesis", "all,kill,ambush,leader", "--seed", "7"]}""");
+
+        assertThat(command("replay FOLDER/old")).as(out()).isZero();
+
+        assertThat(store().resolve("latest/history.jsonl")).hasDigest("MD5", "768931ab79f0a419972a89a986073359");
+    }
+
+    @Test
     void worldsDifferInEveryRespectAndGivenFlagsStay() {
         var plans = LongStream.rangeClosed(1, 40)
                 .mapToObj(seed -> plan(seed, "--nemesis", "all"))
@@ -169,6 +182,6 @@ class SimulatedWorldsTest extends CommandLineTest {
     private static RunPlan plan(long seed, String... arguments) {
         var flags = new TestFlags();
         new CommandLine(flags).parseArgs(arguments);
-        return flags.simulated("node", seed, TestFlags.Variation.PER_SEED).plan();
+        return flags.simulated("node", seed, true, Edition.CURRENT).plan();
     }
 }

@@ -1,10 +1,10 @@
 package dev.gyre.maelstrom.killtests;
 
 import dev.gyre.core.simulation.Letter;
-import dev.gyre.maelstrom.engine.NodeEvent;
-import dev.gyre.maelstrom.json.Json;
 import dev.gyre.maelstrom.process.ProcessClusterHost;
 import dev.gyre.maelstrom.process.ProcessSpec;
+import dev.gyre.workloads.engine.NodeEvent;
+import dev.gyre.workloads.json.Json;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -5,7 +5,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.checker.RegisterModel;
 import dev.gyre.core.checker.RegisterModel.Input;
 import dev.gyre.core.simulation.Letter;
-import dev.gyre.maelstrom.json.Json;
+import dev.gyre.workloads.json.Json;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

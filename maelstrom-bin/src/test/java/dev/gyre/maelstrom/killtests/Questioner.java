@@ -2,8 +2,8 @@ package dev.gyre.maelstrom.killtests;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.Timeline;
-import dev.gyre.maelstrom.engine.NodeLifecycle;
-import dev.gyre.maelstrom.json.Json;
+import dev.gyre.workloads.engine.NodeLifecycle;
+import dev.gyre.workloads.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,16 +1,17 @@
 package dev.gyre.maelstrom.mutants;
 
 import dev.gyre.core.checker.elle.ConsistencyModel;
+import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
-import dev.gyre.maelstrom.engine.RunPlan;
-import dev.gyre.maelstrom.nemesis.Faults;
-import dev.gyre.maelstrom.result.Results;
-import dev.gyre.maelstrom.shrink.ScriptRunner;
-import dev.gyre.maelstrom.simulate.Program;
 import dev.gyre.maelstrom.simulate.Programs;
-import dev.gyre.maelstrom.workload.Topology;
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.workloads.engine.RunPlan;
+import dev.gyre.workloads.result.Results;
+import dev.gyre.workloads.shrink.ScriptRunner;
+import dev.gyre.workloads.simulate.Program;
+import dev.gyre.workloads.spec.Topology;
+import dev.gyre.workloads.spec.Workloads;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -84,7 +85,7 @@ final class Bed {
                 NODES,
                 Topology.GRID,
                 new Workloads.Clients(WORKERS, RATE, LATENCY_NANOS),
-                new Workloads.Keys(10, 16, 4),
+                new World.Keys(10, 16, 4),
                 EnumSet.of(model));
         return new ScriptRunner(plan, workload, settings, program, Optional.empty());
     }

@@ -12,7 +12,7 @@ import dev.gyre.core.kv.KvClient;
 import dev.gyre.examples.counter.GCounterNode;
 import dev.gyre.examples.counter.PnCounterNode;
 import dev.gyre.examples.counter.PnCounterNode.Sums;
-import dev.gyre.maelstrom.simulate.Program;
+import dev.gyre.workloads.simulate.Program;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -7,7 +7,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.examples.kafka.KafkaNode;
 import dev.gyre.examples.kafka.KafkaNode.Msg;
-import dev.gyre.maelstrom.simulate.Program;
+import dev.gyre.workloads.simulate.Program;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -1,6 +1,6 @@
 package dev.gyre.maelstrom.mutants;
 
-import dev.gyre.maelstrom.simulate.Program;
+import dev.gyre.workloads.simulate.Program;
 import java.util.regex.Pattern;
 
 /**

@@ -5,7 +5,7 @@ import dev.gyre.core.IdCounter;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.examples.echo.EchoNode;
 import dev.gyre.examples.uniqueids.UniqueIdsNode;
-import dev.gyre.maelstrom.simulate.Program;
+import dev.gyre.workloads.simulate.Program;
 import java.util.List;
 
 /** Faulty nodes for {@code echo} and {@code unique-ids}. */

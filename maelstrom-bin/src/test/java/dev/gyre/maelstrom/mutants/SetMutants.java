@@ -8,7 +8,7 @@ import dev.gyre.core.host.Flags;
 import dev.gyre.examples.broadcast.BroadcastNode;
 import dev.gyre.examples.broadcast.Options;
 import dev.gyre.examples.gset.GSetNode;
-import dev.gyre.maelstrom.simulate.Program;
+import dev.gyre.workloads.simulate.Program;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;

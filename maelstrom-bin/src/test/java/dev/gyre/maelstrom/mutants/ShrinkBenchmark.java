@@ -1,11 +1,10 @@
 package dev.gyre.maelstrom.mutants;
 
 import dev.gyre.core.harness.ShrinkBudget;
-import dev.gyre.maelstrom.shrink.RunNarrative;
-import dev.gyre.maelstrom.shrink.ScriptFile;
-import dev.gyre.maelstrom.shrink.ScriptRunner;
-import dev.gyre.maelstrom.shrink.Shrinker;
-import dev.gyre.maelstrom.shrink.Shrinker.Shrunk;
+import dev.gyre.workloads.shrink.RunNarrative;
+import dev.gyre.workloads.shrink.ScriptFile;
+import dev.gyre.workloads.shrink.ScriptRunner;
+import dev.gyre.workloads.shrink.Shrunk;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -94,11 +93,11 @@ public final class ShrinkBenchmark {
     static Case shrink(Mutant mutant) {
         int seeds = Hunt.of(mutant, 1, SEEDS_MAX).seeds().orElseThrow();
         ScriptRunner subject = Bed.subject(mutant.workload(), mutant.program(), seeds);
-        var shrunk = Shrinker.shrink(
+        var shrunk = Shrunk.of(
                         subject,
                         Optional.empty(),
                         Optional.empty(),
-                        new ShrinkBudget(Shrinker.RUNS_MAX, Duration.ofHours(1), Long.MAX_VALUE, line -> {}))
+                        new ShrinkBudget(Shrunk.RUNS_MAX, Duration.ofHours(1), Long.MAX_VALUE, line -> {}))
                 .orElseThrow();
         var stored = ScriptFile.read(ScriptFile.write(shrunk.after().script()));
         var replayed = subject.run(Optional.of(stored)).results();

@@ -2,7 +2,7 @@ package dev.gyre.maelstrom.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.maelstrom.shrink.RunNarrative;
+import dev.gyre.workloads.shrink.RunNarrative;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -9,7 +9,7 @@ import dev.gyre.core.kv.KvMessage;
 import dev.gyre.core.kv.service.LinKvService;
 import dev.gyre.examples.linkv.LinKvProxyNode;
 import dev.gyre.examples.lock.LockNode;
-import dev.gyre.maelstrom.simulate.Program;
+import dev.gyre.workloads.simulate.Program;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

@@ -13,7 +13,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Storage;
 import dev.gyre.core.kv.KvMessage;
-import dev.gyre.maelstrom.simulate.Program;
+import dev.gyre.workloads.simulate.Program;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

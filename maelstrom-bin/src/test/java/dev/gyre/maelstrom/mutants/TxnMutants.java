@@ -12,7 +12,7 @@ import dev.gyre.examples.txn.TxnRwRegisterNode;
 import dev.gyre.maelstrom.mutants.FirstNodeTxn.Kind;
 import dev.gyre.maelstrom.mutants.FirstNodeTxn.Msg;
 import dev.gyre.maelstrom.mutants.FirstNodeTxn.Op;
-import dev.gyre.maelstrom.simulate.Program;
+import dev.gyre.workloads.simulate.Program;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.gyre.maelstrom.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.gyre.maelstrom.engine.NodeEvent.Line;
+import dev.gyre.workloads.engine.NodeEvent.Line;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

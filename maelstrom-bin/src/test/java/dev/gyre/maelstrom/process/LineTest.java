@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.simulation.Letter;
-import dev.gyre.maelstrom.json.Json;
+import dev.gyre.workloads.json.Json;
 import org.junit.jupiter.api.Test;
 
 class LineTest {

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.checker.Validity;
-import dev.gyre.maelstrom.journal.JournalWriter;
 import dev.gyre.maelstrom.report.OperationView.Kind;
 import dev.gyre.maelstrom.report.OperationView.Result;
+import dev.gyre.workloads.journal.JournalWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.gyre.maelstrom.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.maelstrom.text.Phrases;
+import dev.gyre.workloads.text.Phrases;
 import org.junit.jupiter.api.Test;
 
 class TextSanitizerTest {

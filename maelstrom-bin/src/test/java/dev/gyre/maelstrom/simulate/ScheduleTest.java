@@ -4,17 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.checker.elle.ConsistencyModel;
+import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.nemesis.ScheduledFault;
+import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
-import dev.gyre.maelstrom.engine.FaultAndRequestSchedule;
-import dev.gyre.maelstrom.engine.RunObserver;
-import dev.gyre.maelstrom.engine.RunPlan;
-import dev.gyre.maelstrom.json.Json;
-import dev.gyre.maelstrom.nemesis.Faults;
-import dev.gyre.maelstrom.nemesis.ScheduledFault;
-import dev.gyre.maelstrom.workload.Topology;
-import dev.gyre.maelstrom.workload.Workload;
-import dev.gyre.maelstrom.workload.Workloads;
+import dev.gyre.workloads.engine.FaultAndRequestSchedule;
+import dev.gyre.workloads.engine.RunObserver;
+import dev.gyre.workloads.engine.RunPlan;
+import dev.gyre.workloads.json.Json;
+import dev.gyre.workloads.simulate.Simulator;
+import dev.gyre.workloads.spec.Topology;
+import dev.gyre.workloads.spec.WorkloadSpec;
+import dev.gyre.workloads.spec.Workloads;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -44,12 +46,12 @@ class ScheduleTest {
                 new RandomStreams(seed));
     }
 
-    private static Workload<?, ?> workload(String name) {
+    private static WorkloadSpec<?, ?> workload(String name) {
         var settings = new Workloads.Settings(
                 NODES,
                 Topology.GRID,
                 new Workloads.Clients(6, 30, 5_000_000),
-                new Workloads.Keys(10, 16, 4),
+                new World.Keys(10, 16, 4),
                 EnumSet.of(ConsistencyModel.READ_COMMITTED));
         return Workloads.create(name, settings).orElseThrow();
     }

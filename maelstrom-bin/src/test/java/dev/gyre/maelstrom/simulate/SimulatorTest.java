@@ -5,19 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.Event;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.checker.elle.ConsistencyModel;
+import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.search.World;
 import dev.gyre.core.simulation.Latency;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.examples.echo.EchoNode;
 import dev.gyre.examples.gset.GSetNode;
-import dev.gyre.maelstrom.engine.RunObserver;
-import dev.gyre.maelstrom.engine.RunPlan;
-import dev.gyre.maelstrom.nemesis.Faults;
-import dev.gyre.maelstrom.result.Results;
-import dev.gyre.maelstrom.workload.Topology;
-import dev.gyre.maelstrom.workload.Workload;
-import dev.gyre.maelstrom.workload.Workloads;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
+import dev.gyre.workloads.engine.RunObserver;
+import dev.gyre.workloads.engine.RunPlan;
+import dev.gyre.workloads.operator.OperatorFaults;
+import dev.gyre.workloads.result.Results;
+import dev.gyre.workloads.simulate.Program;
+import dev.gyre.workloads.simulate.Simulator;
+import dev.gyre.workloads.spec.Topology;
+import dev.gyre.workloads.spec.WorkloadSpec;
+import dev.gyre.workloads.spec.Workloads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -72,13 +76,13 @@ class SimulatorTest {
                 new RandomStreams(seed));
     }
 
-    private static Workload<?, ?> workload(String name) {
+    private static WorkloadSpec<?, ?> workload(String name) {
         var models = EnumSet.of(
                 name.equals("txn-rw-register")
                         ? ConsistencyModel.READ_COMMITTED
                         : ConsistencyModel.STRICT_SERIALIZABLE);
         var settings = new Workloads.Settings(
-                NODES, Topology.GRID, new Workloads.Clients(5, 10, 20_000_000), new Workloads.Keys(10, 16, 4), models);
+                NODES, Topology.GRID, new Workloads.Clients(5, 10, 20_000_000), new World.Keys(10, 16, 4), models);
         return Workloads.create(name, settings).orElseThrow();
     }
 
@@ -139,7 +143,7 @@ class SimulatorTest {
     })
     void disksAreWipedOnlyIfTheServiceIsReplicatedAndNothingIsLost(String workload, String name, boolean isReplicated) {
         var program = Programs.named(name, List.of()).orElseThrow();
-        var faults = List.of(Faults.named(Faults.WIPE).orElseThrow());
+        var faults = List.of(OperatorFaults.named(OperatorFaults.WIPE));
         var usual = plan(List.of(), 1);
         var plan = new RunPlan(
                 NODES, usual.load(), usual.latency(), new RunPlan.FaultPlan(faults, SECOND), usual.random());

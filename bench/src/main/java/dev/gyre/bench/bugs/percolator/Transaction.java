@@ -97,7 +97,10 @@ final class Transaction {
     }
 
     private void withTimestamp(Consumer<Long> next) {
-        callAll(Stream.of(new Msg.NextTimestamp()), Msg.Timestamp.class, one -> next.accept(one.getFirst().value()));
+        callAll(
+                Stream.of(new Msg.NextTimestamp()),
+                Msg.Timestamp.class,
+                one -> next.accept(one.getFirst().value()));
     }
 
     /** Sends requests in parallel. Continues if all replies have the expected type, and aborts otherwise. */

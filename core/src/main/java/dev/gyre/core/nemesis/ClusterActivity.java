@@ -1,0 +1,88 @@
+package dev.gyre.core.nemesis;
+
+import dev.gyre.core.harness.LeaderFinder;
+import dev.gyre.core.simulation.Letter;
+import dev.gyre.core.simulation.SimulatedNetwork;
+import dev.gyre.core.simulation.SimulatedNode;
+import dev.gyre.core.simulation.Timeline;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.random.RandomGenerator;
+
+/** Watches the messages of the nodes, so that faults can aim at the leader, or at a node that has just done something. */
+public final class ClusterActivity implements SimulatedNetwork.Observer {
+    /** The counts of messages by sender and type are halved this often, so a type is rare again a few seconds after a burst. */
+    private static final long HALF_LIFE_NANOS = 1_000_000_000;
+
+    private final Timeline timeline;
+    private final List<String> nodes;
+    private final LeaderFinder leaderFinder;
+    private final Function<String, OptionalLong> leadsSince;
+    private final Map<String, Integer> recentByType = new TreeMap<>();
+    private long halvedNanos;
+    private Optional<Ambush> ambush = Optional.empty();
+    private Optional<String> lastVictim = Optional.empty();
+
+    private record Ambush(RandomGenerator random, Consumer<String> strike) {}
+
+    /**
+     * Creates an observer that has seen no messages.
+     *
+     * @param leadsSince returns the time at which a node declared that it leads, if it does
+     */
+    public ClusterActivity(Timeline timeline, List<String> nodes, Function<String, OptionalLong> leadsSince) {
+        this.timeline = timeline;
+        this.nodes = nodes;
+        this.leaderFinder = new LeaderFinder(nodes);
+        this.leadsSince = leadsSince;
+    }
+
+    /** Returns the node that appears to lead, if there is one. */
+    public Optional<String> leader() {
+        return leaderFinder.leader(timeline.nowNanos(), leadsSince);
+    }
+
+    /** Returns the node that was last taken out of service because of what it was doing. */
+    Optional<String> lastVictim() {
+        return lastVictim;
+    }
+
+    /** Takes note of a step of a simulated node. */
+    public void stepped(SimulatedNode<?, ?> node) {}
+
+    void struck(String node) {
+        lastVictim = Optional.of(node);
+    }
+
+    /**
+     * Waits until a node sends a message, and passes that node to {@code strike} right afterwards. The more rarely
+     * the node sends that type of message, the more likely it is to be chosen, because elections and recoveries hold more bugs than heartbeats do.
+     */
+    void ambush(RandomGenerator random, Consumer<String> strike) {
+        ambush = Optional.of(new Ambush(random, strike));
+    }
+
+    @Override
+    public void sent(long number, Letter letter) {
+        leaderFinder.sent(letter.src(), letter.dest(), timeline.nowNanos());
+        if (!nodes.contains(letter.src()) || letter.type().equals("init_ok")) {
+            return;
+        }
+        if (timeline.nowNanos() - halvedNanos >= HALF_LIFE_NANOS) {
+            halvedNanos = timeline.nowNanos();
+            recentByType.replaceAll((type, count) -> count / 2);
+        }
+        int recent = recentByType.merge(letter.src() + " " + letter.type(), 1, Integer::sum);
+        if (ambush.isPresent() && ambush.get().random.nextDouble() * (1 + recent * Math.sqrt(recent)) < 1) {
+            var strike = ambush.get().strike;
+            ambush = Optional.empty();
+            // At an instant of its own, so that a script repeats the order of events.
+            timeline.after(1, () -> strike.accept(letter.src()));
+        }
+    }
+}

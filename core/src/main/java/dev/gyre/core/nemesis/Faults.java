@@ -1,0 +1,177 @@
+package dev.gyre.core.nemesis;
+
+import dev.gyre.core.simulation.SimulatedNetwork;
+import dev.gyre.core.simulation.SimulatedNode;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The faults that a test can select by name. */
+public final class Faults {
+    /** The marker with which the value of a skipped fault begins. It is part of the format of stored histories. */
+    public static final String SKIPPED = "skipped: ";
+
+    /** The fault that kills nodes and empties their disks, whatever is lost by that. */
+    public static final String KILL_WIPE = "kill-wipe";
+
+    /** The fault that makes the fault points of simulated nodes fire. */
+    public static final String FAULT_POINTS = "fault-points";
+
+    /** The fault that kills nodes. Simulated ones lose power. */
+    public static final String KILL = "kill";
+
+    /** The fault that ends the process of a simulated node, but leaves its machine running. */
+    public static final String KILL_PROCESS = "kill-process";
+
+    /** The fault that suspends nodes. */
+    public static final String PAUSE = "pause";
+
+    /** The fault that makes the steps of a simulated node take time. */
+    public static final String SLOW_STEPS = "slow-steps";
+
+    /** The fault that prolongs the active faults of a simulation by minutes or hours. */
+    public static final String LONG_OUTAGE = "long-outage";
+
+    /** Makes every second fsync take longer than most timeouts. */
+    private static final double SLOW_DISK_FACTOR = 2_000;
+
+    private static final double SLOW_LINK_FACTOR = 20;
+
+    /** Enough for the heartbeats of most protocols, but not for a snapshot or a backlog. */
+    private static final long NARROW_BYTES_PER_SECOND = 4_000;
+
+    private static final String MESSAGES = "messages between nodes";
+
+    private static final List<String> SERVICES = List.of("lin-kv", "seq-kv", "lww-kv", "lin-tso");
+
+    /** The faults that affect individual messages, which do not apply to a TCP stream. */
+    private static final List<String> OF_MESSAGES = List.of("duplicate", "loss", "reorder");
+
+    /** The faults after which a node may have to restart. */
+    private static final List<String> CRASHING =
+            List.of(KILL, "power", "leader", "ambush", "full-disk", "failed-sync", "lost-writes", KILL_PROCESS);
+
+    private static final List<FaultType> ANYWHERE = List.of(
+            new PartitionFault(),
+            new LinkFault(
+                    "one-way",
+                    (net, src, dest) -> net.cut("one-way", src, dest),
+                    (net, src, dest) -> net.mend("one-way")),
+            new LinkFault(
+                    "slow",
+                    (net, src, dest) -> net.slow(src, dest, SLOW_LINK_FACTOR),
+                    (net, src, dest) -> net.slow(src, dest, 1)),
+            new LinkFault("clog", SimulatedNetwork::clog, SimulatedNetwork::unclog),
+            new RandomShareFault(
+                    "loss", MESSAGES, (target, share) -> target.network().lose(share)),
+            new RandomShareFault(
+                    "duplicate", MESSAGES, (target, share) -> target.network().duplicate(share)),
+            new ReorderFault(),
+            new NodeFault(
+                    "services",
+                    false,
+                    onServiceLinks(SimulatedNetwork::clog),
+                    onServiceLinks(SimulatedNetwork::unclog)),
+            new NodeFault(KILL, true, FaultTarget::kill, FaultTarget::restart),
+            new NodeFault(PAUSE, true, FaultTarget::pause, FaultTarget::resume),
+            new PowerFault("power", false),
+            new OutageFault.AtLeader());
+
+    private static final List<FaultType> IN_SIMULATION = List.of(
+            new ClockFault(),
+            disk("slow-disk", node -> node.slowDisk(SLOW_DISK_FACTOR)),
+            disk("full-disk", node -> node.fillDisk(true)),
+            disk("failed-sync", node -> node.failSyncs(true)),
+            disk("hung-disk", node -> node.hangDisk(true)),
+            new PowerFault("lost-writes", true),
+            new WallClockFault(),
+            new OutageFault.Ambush(),
+            new LinkFault(
+                    "narrow",
+                    (net, src, dest) -> net.narrow(src, dest, NARROW_BYTES_PER_SECOND),
+                    SimulatedNetwork::widen),
+            new RandomShareFault(FAULT_POINTS, "the visits of enabled fault points", Faults::fireFaultPoints),
+            new ProcessCrash(),
+            new SlowSteps());
+
+    private static final List<FaultType> ON_REQUEST =
+            List.of(new NodeFault(KILL_WIPE, true, Faults::killAndWipe, FaultTarget::restart), new LongOutage());
+
+    private Faults() {}
+
+    private static void killAndWipe(FaultTarget target, String node) {
+        target.kill(node);
+        target.wipe(node);
+    }
+
+    /** Acts on both directions between a node and each service. If they are clogged, the outcome of a request is unknown. */
+    private static BiConsumer<FaultTarget, String> onServiceLinks(LinkFault.OnLink action) {
+        return (target, node) -> {
+            for (var service : SERVICES) {
+                action.apply(target.network(), node, service);
+                action.apply(target.network(), service, node);
+            }
+        };
+    }
+
+    /** Returns a disk fault. It may crash the node, so healing it also restarts the node. */
+    private static FaultType disk(String name, Consumer<SimulatedNode<?, ?>> strike) {
+        return new NodeFault(
+                name, true, (target, node) -> target.simulated(node).ifPresent(strike), (target, node) -> {
+                    target.simulated(node).ifPresent(SimulatedNode::mendDisk);
+                    target.restart(node);
+                });
+    }
+
+    private static void fireFaultPoints(FaultTarget target, double probability) {
+        target.nodes().forEach(id -> target.simulated(id).ifPresent(node -> node.fireFaultPoints(probability)));
+    }
+
+    /** Returns the names of the faults available for processes. */
+    public static List<String> names() {
+        return ANYWHERE.stream().map(FaultType::name).sorted().toList();
+    }
+
+    /** Returns the names of the faults available for processes that communicate over TCP. */
+    public static List<String> connectedNames() {
+        return names().stream().filter(name -> !OF_MESSAGES.contains(name)).toList();
+    }
+
+    /** Returns the names of the faults that are available only in a simulation. */
+    public static List<String> simulatedNames() {
+        return IN_SIMULATION.stream().map(FaultType::name).sorted().toList();
+    }
+
+    /** Returns the names of the faults that {@code all} does not select. */
+    public static List<String> optionalNames() {
+        return ON_REQUEST.stream().map(FaultType::name).toList();
+    }
+
+    /** Returns whether a fault of {@code all} may make a node lose what it has in memory. */
+    public static boolean mayCrash(String name) {
+        return CRASHING.contains(name);
+    }
+
+    /** Returns the fault with the given name, if there is one. */
+    public static Optional<FaultType> named(String name) {
+        return Stream.of(ANYWHERE, IN_SIMULATION, ON_REQUEST)
+                .flatMap(List::stream)
+                .filter(fault -> fault.name().equals(name))
+                .findFirst();
+    }
+
+    /**
+     * Returns the exception for a name that denotes no fault.
+     *
+     * @param further the names that the caller accepts besides those of this class
+     */
+    public static IllegalArgumentException unknown(String name, List<String> further) {
+        var valid = Stream.of(names(), simulatedNames(), optionalNames(), further)
+                .flatMap(List::stream)
+                .toList();
+        return new IllegalArgumentException(
+                "unknown fault \"" + name + "\"; valid names are " + String.join(", ", valid));
+    }
+}

@@ -1,0 +1,31 @@
+package dev.gyre.core.search;
+
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.Latency;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+
+/**
+ * The settings of a {@code Simulation} that apply to a workload. Each seed draws those that are empty.
+ *
+ * @param beforeEachRun must be called with the seed before the nodes of each run start
+ * @param replayCommand returns the command that replays a seed
+ */
+public record ClusterSpec<M, S>(
+        Class<M> payloads,
+        ServiceFactory<M, S> factory,
+        List<String> arguments,
+        Optional<List<String>> nodes,
+        Optional<Latency> latency,
+        FaultSelection faults,
+        Phases phases,
+        int stepBudget,
+        LongConsumer beforeEachRun,
+        Optional<LongFunction<String>> replayCommand) {
+    /** The lengths of the phases of a run, and whether a minority stays faulty while recovery is checked. */
+    public record Phases(
+            Optional<Duration> chaos, Duration settle, Duration recoveryLimit, boolean healsOnlyMajority) {}
+}

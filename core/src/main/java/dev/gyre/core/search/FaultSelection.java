@@ -1,0 +1,129 @@
+package dev.gyre.core.search;
+
+import dev.gyre.core.harness.Draws;
+import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.simulation.RandomStreams;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The faults that a test allows, of which each seed draws some. This is swarm testing: a subset per seed keeps a
+ * disruptive fault from masking the effects of the others.
+ *
+ * @param names faults and groups of faults, as the user has named them
+ */
+public record FaultSelection(List<String> names) {
+    /** The group of the faults that a node with a disk should tolerate. */
+    public static final String ALL = "all";
+
+    /** The group of the faults that never stop a node. */
+    public static final String WITHOUT_CRASHES = "without-crashes";
+
+    private static final List<String> AIMED = List.of("leader", "ambush");
+
+    /** The mean numbers of the kinds of faults in a seed. Few make a clear story, and many make unlikely coincidences. */
+    private static final List<Integer> KINDS_PER_SEED = List.of(2, 4, 4, 8);
+
+    /** Copies the names. */
+    public FaultSelection {
+        names = List.copyOf(names);
+    }
+
+    /** Parses names that are separated by commas. */
+    public static FaultSelection parse(String text) {
+        return new FaultSelection(
+                text.isBlank()
+                        ? List.of()
+                        : Stream.of(text.split(",", -1)).map(String::strip).toList());
+    }
+
+    /**
+     * Throws an {@link IllegalArgumentException} for an unknown name.
+     *
+     * @param further the names that the caller accepts besides those of {@link Faults}
+     */
+    public void requireKnown(List<String> further) {
+        for (var name : named()) {
+            if (Faults.named(name).isEmpty() && !further.contains(name)) {
+                throw Faults.unknown(
+                        name,
+                        Stream.concat(further.stream(), Stream.of(ALL, WITHOUT_CRASHES))
+                                .toList());
+            }
+        }
+    }
+
+    /** Returns this selection without a name. */
+    public FaultSelection without(String name) {
+        return new FaultSelection(
+                names.stream().filter(other -> !other.equals(name)).toList());
+    }
+
+    /** Returns the faults that are named one by one, and that a sweep must therefore inject. */
+    public List<String> named() {
+        return names.stream().filter(name -> !isGroup(name)).distinct().toList();
+    }
+
+    /** Returns whether only partitions are selected. As in Maelstrom, nodes then stay up and reachable by clients. */
+    public boolean leavesNodesUp() {
+        return names.stream().allMatch("partition"::equals);
+    }
+
+    /** Returns the selected faults, given the members of {@link #ALL}. */
+    public List<String> expand(List<String> all) {
+        return names.stream()
+                .flatMap(name -> switch (name) {
+                    case ALL -> all.stream();
+                    case WITHOUT_CRASHES -> all.stream().filter(fault -> !Faults.mayCrash(fault));
+                    default -> Stream.of(name);
+                })
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the faults that a simulation may draw. To kill a node may mean to kill only its process. */
+    public List<String> allowed(Edition edition) {
+        var allowed = new LinkedHashSet<>(expand(edition.allFaults()));
+        if (edition == Edition.CURRENT && allowed.contains(Faults.KILL)) {
+            allowed.add(Faults.KILL_PROCESS);
+        }
+        return List.copyOf(allowed);
+    }
+
+    /**
+     * Draws the faults of one run.
+     *
+     * @param keepsNamed whether all {@linkplain #named named} faults are among them
+     */
+    public List<String> draw(RandomStreams streams, World world, boolean keepsNamed, Edition edition) {
+        var random = streams.fork("swarm");
+        var allowed = allowed(edition);
+        var chosen = new ArrayList<>(allowed);
+        if (edition == Edition.RELEASE_0_2 || allowed.isEmpty()) {
+            chosen.removeIf(name -> names.contains(ALL) && random.nextBoolean() && !names.contains(name));
+            return chosen;
+        }
+        double share = names.stream().anyMatch(FaultSelection::isGroup)
+                ? (double) Draws.oneOf(random, KINDS_PER_SEED) / allowed.size()
+                : 0.5;
+        chosen.removeIf(name -> random.nextDouble() >= share * weight(name) && !(keepsNamed && names.contains(name)));
+        if (chosen.isEmpty()) {
+            chosen.add(Draws.oneOf(random, allowed));
+        }
+        if (world.hasLongOutage() && !chosen.contains(Faults.LONG_OUTAGE)) {
+            chosen.add(Faults.LONG_OUTAGE);
+        }
+        return chosen;
+    }
+
+    /** Favours the faults that aim, because they cause the changes of leader in which most bugs of replication lie. */
+    private double weight(String name) {
+        return names.contains(ALL) && AIMED.contains(name) ? 2 : 1;
+    }
+
+    private static boolean isGroup(String name) {
+        return name.equals(ALL) || name.equals(WITHOUT_CRASHES);
+    }
+}

@@ -1,0 +1,101 @@
+package dev.gyre.core.search;
+
+import dev.gyre.core.harness.ShrinkBudget;
+import dev.gyre.core.nemesis.ScheduledFault;
+import dev.gyre.core.simulation.Reduction;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Shrinks a failing run. It removes faults, then requests, then nodes and clients, then time, as long as the run fails
+ * in the same way, and repeats this until nothing more can be removed or its budget is spent.
+ *
+ * @param <S> the script of a run
+ */
+public final class Shrinker<S extends Shrinkable<S>> {
+    /** The bisection for the end of a run stops at this fraction of its length. */
+    private static final int END_PRECISION = 32;
+
+    private final Predicate<S> reproduces;
+    private final ShrinkBudget budget;
+
+    /** The scripts already found not to reproduce the failure. */
+    private final Set<S> useless = new HashSet<>();
+
+    private S smallest;
+
+    private Shrinker(S failing, Predicate<S> reproduces, ShrinkBudget budget) {
+        this.smallest = failing;
+        this.reproduces = reproduces;
+        this.budget = budget;
+    }
+
+    /**
+     * Returns the smallest script found that fails as {@code failing} does.
+     *
+     * @param reproduces runs a script, and returns whether it fails in the same way
+     */
+    public static <S extends Shrinkable<S>> S shrink(S failing, Predicate<S> reproduces, ShrinkBudget budget) {
+        return new Shrinker<>(failing, reproduces, budget).shrink();
+    }
+
+    private S shrink() {
+        cutEnd();
+        S before;
+        do {
+            before = smallest;
+            reduce(new Shrinkable.Part<S, ScheduledFault>(S::faults, S::withFaults));
+            IntStream.range(0, smallest.faults().size()).forEach(this::reduceTargets);
+            smallest.parts().forEach(this::reduce);
+            smallest.smallerClusters().forEach(change -> keepIfFailing(change.apply(smallest)));
+            smallest.shorterTimes().forEach(change -> keepIfFailing(change.apply(smallest)));
+        } while (!smallest.equals(before));
+        return smallest;
+    }
+
+    /** Makes a script the smallest if it reproduces the failure, and returns whether it has done so. */
+    private boolean keepIfFailing(S script) {
+        if (script.equals(smallest) || useless.contains(script) || !budget.takeRun(smallest::describeSize)) {
+            return false;
+        }
+        if (!reproduces.test(script)) {
+            useless.add(script);
+            return false;
+        }
+        smallest = script;
+        return true;
+    }
+
+    /** Cuts off the end of the run by bisection. This comes first, because it makes all further attempts cheaper. */
+    private void cutEnd() {
+        long precisionNanos = smallest.timeLimitNanos() / END_PRECISION + 1;
+        long passesNanos = 0;
+        while (smallest.timeLimitNanos() - passesNanos > precisionNanos) {
+            long middleNanos = (passesNanos + smallest.timeLimitNanos()) / 2;
+            if (!keepIfFailing(smallest.until(middleNanos))) {
+                passesNanos = middleNanos;
+            }
+        }
+    }
+
+    private <E> void reduce(Shrinkable.Part<S, E> part) {
+        Reduction.smallest(
+                part.elements().apply(smallest),
+                fewer -> keepIfFailing(part.with().apply(smallest, fewer)));
+    }
+
+    /** Removes as many targets from one fault as possible. Those of a partition are all nodes, in a meaningful order. */
+    private void reduceTargets(int index) {
+        var fault = smallest.faults().get(index);
+        if (fault.what().size() > 1 && !fault.fault().equals("partition")) {
+            Reduction.smallest(fault.what(), fewer -> {
+                var faults = new ArrayList<>(smallest.faults());
+                faults.set(index, fault.on(fewer));
+                return !fewer.isEmpty() && keepIfFailing(smallest.withFaults(faults));
+            });
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package dev.gyre.core.search;
+
+import dev.gyre.core.harness.Draws;
+import dev.gyre.core.simulation.Latency;
+import dev.gyre.core.simulation.RandomStreams;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings that a test leaves out. A test of processes has Maelstrom's defaults. A simulation draws
+ * them from each seed, because many bugs show only under a certain load, latency or rhythm of faults.
+ *
+ * @param nodeCount the number of nodes
+ * @param workersPerNode the concurrency, as a multiple of the number of nodes
+ * @param rate the operations per second
+ * @param timeLimitSeconds how long the workers run
+ * @param patience the longest time that a worker waits for a reply. Impatient workers keep sending to a faulty node.
+ * @param latency the latency between nodes
+ * @param keys the keys of the workloads that have many
+ * @param nemesisIntervalSeconds the mean time between two steps of a fault
+ * @param encodesMessages whether the messages of simulated nodes pass through the real codec
+ * @param hasLongOutage whether the faults, if there are any, are once prolonged by minutes or hours
+ */
+public record World(
+        int nodeCount,
+        int workersPerNode,
+        double rate,
+        double timeLimitSeconds,
+        Duration patience,
+        Latency latency,
+        Keys keys,
+        double nemesisIntervalSeconds,
+        boolean encodesMessages,
+        boolean hasLongOutage) {
+    /** Maelstrom's defaults. */
+    public static final World FIXED = new World(
+            5, 1, 5, 60, Duration.ofDays(1), Latency.constant(Duration.ZERO), new Keys(10, 16, 4), 10, false, false);
+
+    /** A busy run is shorter, so that it has about this many operations and all seeds take a similar time. */
+    private static final double OPERATIONS = 600;
+
+    private static final double MIN_SECONDS = 10;
+
+    /** A long outage costs as much as several seeds. */
+    private static final int SEEDS_PER_LONG_OUTAGE = 20;
+
+    /**
+     * The keys of a workload.
+     *
+     * @param count the number of keys in use at a time
+     * @param writesMax the number of writes after which a key is replaced
+     * @param txnLengthMax the maximum number of operations in a transaction
+     */
+    public record Keys(int count, int writesMax, int txnLengthMax) {
+        /** The maximum number of keys, and of operations in a transaction. */
+        public static final int MAX = 100_000;
+    }
+
+    /**
+     * Draws the world of a seed.
+     *
+     * @param timeLimitSeconds the time limit, if the test has one
+     */
+    public static World draw(RandomStreams streams, Optional<Double> timeLimitSeconds, Edition edition) {
+        var random = streams.fork("world");
+        // Four nodes show mistakes in the size of a quorum, and three need the fewest faults for anything to go wrong.
+        int nodeCount = Draws.oneOf(random, List.of(3, 3, 3, 4, 5, 5));
+        double rate = Math.rint(Draws.logUniform(random, 4, 120));
+        double seconds = timeLimitSeconds.orElse(
+                Math.rint(Math.clamp(OPERATIONS / rate, MIN_SECONDS, FIXED.timeLimitSeconds / 2)));
+        var keys = new Keys(
+                Draws.oneOf(random, List.of(1, 2, 4, 10)),
+                Draws.oneOf(random, List.of(8, 16, 32)),
+                Draws.oneOf(random, List.of(1, 2, 4, 4)));
+        return new World(
+                nodeCount,
+                1 + random.nextInt(4),
+                Math.min(rate, Math.max(FIXED.rate, Math.rint(2 * OPERATIONS / seconds))),
+                seconds,
+                Draws.oneOf(
+                        random,
+                        List.of(Duration.ofMillis(150), Duration.ofMillis(400), FIXED.patience, FIXED.patience)),
+                Latency.draw(random),
+                keys,
+                Math.rint(Draws.logUniform(random, 3, 60)) / 10,
+                Draws.encodesMessages(random),
+                edition == Edition.CURRENT && timeLimitSeconds.isEmpty() && random.nextInt(SEEDS_PER_LONG_OUTAGE) == 1);
+    }
+
+    /** Returns this world with Maelstrom's load and latency. */
+    public World withFixedLoad() {
+        return new World(
+                FIXED.nodeCount,
+                FIXED.workersPerNode,
+                FIXED.rate,
+                FIXED.timeLimitSeconds,
+                FIXED.patience,
+                FIXED.latency,
+                FIXED.keys,
+                FIXED.nemesisIntervalSeconds,
+                encodesMessages,
+                false);
+    }
+}

@@ -1,0 +1,125 @@
+package dev.gyre.core.simulation;
+
+import dev.gyre.core.harness.ShrinkBudget;
+import dev.gyre.core.search.Shrinker;
+import dev.gyre.core.search.Subject;
+import dev.gyre.core.search.Sweep;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a scenario on the cluster of a simulation, and sums up the seeds that pass. */
+final class ScenarioRunner<M> implements Subject<Attempt> {
+    private static final Logger log = LoggerFactory.getLogger(Simulation.class);
+
+    /** The step budget while a livelock is shrunk, because hundreds of runs with the full budget would take minutes. */
+    private static final int LIVELOCK_STEPS = 20_000;
+
+    private final Simulation<M, ?> simulation;
+    private final Scenario<M> scenario;
+    private final SweepSummary summary;
+
+    ScenarioRunner(Simulation<M, ?> simulation, Scenario<M> scenario) {
+        this.simulation = simulation;
+        this.scenario = scenario;
+        this.summary = SweepSummary.empty(simulation.faults().labels(simulation.isThorough()));
+    }
+
+    @Override
+    public Attempt run(long seed, boolean transcribes, boolean showsOutput) {
+        var runLog = transcribes ? RunLog.transcribed() : RunLog.plain();
+        return attempt(new RandomStreams(seed), Optional.empty(), showsOutput ? runLog : runLog.capturingOutput());
+    }
+
+    /** Runs a script or, without one, what the streams draw. Returns a failure instead of throwing it. */
+    @SuppressWarnings("try") // the guard and the capture work by being open
+    Attempt attempt(RandomStreams streams, Optional<ScenarioScript> script, RunLog runLog) {
+        long seed = streams.seed();
+        simulation.runListener().accept(seed);
+        var command = simulation.commandFor(seed);
+        var drawn = ScenarioWorld.draw(simulation, streams);
+        var world = script.map(drawn::following).orElse(drawn);
+        var cluster = new SimulatedCluster(simulation, world, streams, runLog);
+        var run = new SimulationRun<>(simulation, world, cluster, streams, runLog);
+        try (var guard = ExitGuard.watch(runLog.timeline(), exit -> FailureReport.exited(seed, exit, command));
+                var output = runLog.openOutput()) {
+            if (simulation.isThorough() && script.isEmpty()) {
+                simulation.faults().plan().ifPresent(this::requireWithinChaos);
+            }
+            // Warnings are logged here, because the output of nodes is shown only after a failure.
+            var warnings = new ArrayList<String>();
+            cluster.start(simulation.parts(world.script().machines(), warnings::add));
+            warnings.forEach(simulation::warnOnce);
+            run.play(scenario);
+            return new Attempt(seed, command, run.script(), runLog, Optional.empty());
+        } catch (Exception | AssertionError e) {
+            return new Attempt(seed, command, run.script(), runLog, Optional.of(e));
+        }
+    }
+
+    private void requireWithinChaos(FaultPlan plan) {
+        for (var step : plan.steps()) {
+            if (step.at().compareTo(simulation.chaos()) >= 0
+                    && FaultKind.of(step.fault()).isPresent()) {
+                throw new IllegalArgumentException(step.fault() + " would never be injected: it is planned for "
+                        + step.at() + ", but the chaos phase ends at " + simulation.chaos());
+            }
+        }
+    }
+
+    @Override
+    public void count(Sweep.Seed<Attempt> passed) {
+        summary.add(passed.trial().log().summary());
+        if (passed.isRepeated()) {
+            summary.repeatedOne();
+        }
+    }
+
+    @Override
+    public void conclude(boolean hasSeveralSeeds) {
+        simulation.publish(summary);
+        if (hasSeveralSeeds) {
+            var unmet = summary.sometimes().unmet();
+            if (!unmet.isEmpty()) {
+                throw FailureReport.unmet(unmet, summary);
+            }
+            log.info("{}", summary);
+        }
+    }
+
+    @Override
+    public SimulationFailure explain(Sweep.Seed<Attempt> failed, Optional<ShrinkBudget> budget) {
+        return budget.map(it -> shrink(failed.trial(), it)).orElseGet(() -> FailureReport.of(failed.trial()));
+    }
+
+    private SimulationFailure shrink(Attempt found, ShrinkBudget budget) {
+        var quick = found.failure().orElseThrow() instanceof Livelock
+                ? new ScenarioRunner<>(
+                        simulation.copy().stepBudget(Math.min(simulation.stepBudget(), LIVELOCK_STEPS)), scenario)
+                : this;
+        Predicate<ScenarioScript> reproduces = script ->
+                quick.follow(found.seed(), script, RunLog.plain()).signature().equals(found.signature());
+        var whole = found.script();
+        var smallest = budget.takeRun(whole::describeSize) && reproduces.test(whole)
+                ? Shrinker.shrink(whole, reproduces, budget)
+                : whole;
+        var narrated = follow(found.seed(), smallest, RunLog.narrated());
+        if (narrated.hasFailed()) {
+            return FailureReport.shrunk(
+                    narrated,
+                    whole.describeSize(),
+                    smallest.describeSize(),
+                    !budget.isSpent(),
+                    smallest.participants());
+        }
+        return run(found.seed(), false, false).hasFailed()
+                ? FailureReport.of(found)
+                : FailureReport.notRecurring(found);
+    }
+
+    private Attempt follow(long seed, ScenarioScript script, RunLog runLog) {
+        return attempt(new RandomStreams(seed), Optional.of(script), runLog.capturingOutput());
+    }
+}

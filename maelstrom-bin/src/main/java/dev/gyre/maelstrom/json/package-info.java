@@ -1,2 +1,0 @@
-/** The JSON parser and writer for all messages and files of the workbench. It depends only on Jackson. */
-package dev.gyre.maelstrom.json;

@@ -1,2 +1,0 @@
-/** Text formatting shared by messages and reports. This package has no dependencies. */
-package dev.gyre.maelstrom.text;

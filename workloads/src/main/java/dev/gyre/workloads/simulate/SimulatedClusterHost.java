@@ -1,0 +1,174 @@
+package dev.gyre.workloads.simulate;
+
+import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.search.Edition;
+import dev.gyre.core.simulation.Letter;
+import dev.gyre.core.simulation.ReplicaComparison;
+import dev.gyre.core.simulation.SimulatedNode;
+import dev.gyre.core.simulation.Sometimes;
+import dev.gyre.core.simulation.Timeline;
+import dev.gyre.workloads.engine.ClusterHost;
+import dev.gyre.workloads.engine.NodeEvent;
+import dev.gyre.workloads.engine.RunPlan;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Runs nodes in this process, on the timeline of the run. A node is up as soon as it is started. It answers {@code init} only so that the
+ * run has the same phases as with processes. For one thread.
+ */
+final class SimulatedClusterHost implements ClusterHost {
+    private final Program<?, ?> program;
+    private final RunPlan plan;
+    private final Timeline timeline;
+    private final Map<String, SimulatedNode<?, ?>> nodes = new LinkedHashMap<>();
+    private final ReplicaComparison replicas;
+    private final Sometimes sometimes = new Sometimes();
+    private Consumer<NodeEvent> events = event -> {};
+    private Consumer<SimulatedNode<?, ?>> steps = node -> {};
+    private long firedFaultPoints;
+
+    SimulatedClusterHost(Program<?, ?> program, RunPlan plan, Timeline timeline, ReplicaComparison replicas) {
+        this.program = program;
+        this.plan = plan;
+        this.timeline = timeline;
+        this.replicas = replicas;
+    }
+
+    /** Returns the {@code sometimes} assertions that the nodes have made. */
+    Sometimes sometimes() {
+        return sometimes;
+    }
+
+    /** Sets the receiver of node events. */
+    void connect(Consumer<NodeEvent> newEvents) {
+        events = newEvents;
+    }
+
+    @Override
+    public Optional<String> start(String node) {
+        var starting = nodes.computeIfAbsent(node, id -> node(id, program));
+        timeline.after(0, () -> {
+            try {
+                starting.start();
+            } catch (RuntimeException e) { // thrown by the constructor, which the watcher does not cover
+                failed(node, e);
+            }
+        });
+        return Optional.empty();
+    }
+
+    private <M, S> SimulatedNode<M, S> node(String id, Program<M, S> runs) {
+        var identity = new SimulatedNode.Identity(id, plan.nodes(), runs.arguments());
+        var node = new SimulatedNode.Builder<>(
+                        identity, runs.payloads(), runs.factory(), plan.random(), new NodeWatcher())
+                .on(timeline, letter -> events.accept(new NodeEvent.Sent(id, Optional.empty(), letter)));
+        if (plan.conditions().encodesMessages()) {
+            node.encodeMessages();
+        }
+        if (plan.faults().names().contains(Faults.KILL_PROCESS)) {
+            node.keepCacheWhenStopped();
+        }
+        if (plan.conditions().edition() != Edition.RELEASE_0_2) {
+            node.restartClockWithNode();
+        }
+        return node;
+    }
+
+    private void failed(String node, Throwable failure) {
+        events.accept(StackTraces.threw(node, failure));
+    }
+
+    private final class NodeWatcher implements SimulatedNode.Watcher {
+        @Override
+        public void failed(String node, Throwable failure) {
+            SimulatedClusterHost.this.failed(node, failure);
+        }
+
+        @Override
+        public void sometimes(String name, boolean condition) {
+            sometimes.record(name, condition);
+        }
+
+        @Override
+        public void faultPoint(String node, String name) {
+            firedFaultPoints++;
+            sometimes.record("the fault point " + name + " fires", true);
+        }
+
+        @Override
+        public Optional<ReplicaComparison> replicas() {
+            return Optional.of(replicas);
+        }
+
+        @Override
+        public void stepped(SimulatedNode<?, ?> node) {
+            steps.accept(node);
+        }
+
+        @Override
+        public boolean wantsEarlySnapshots() {
+            return true;
+        }
+    }
+
+    @Override
+    public void watchSteps(Consumer<SimulatedNode<?, ?>> listener) {
+        steps = listener;
+    }
+
+    @Override
+    public void kill(String node) {
+        running(node).crash();
+    }
+
+    @Override
+    public void pause(String node) {
+        running(node).pause();
+    }
+
+    @Override
+    public void resume(String node) {
+        running(node).resume();
+    }
+
+    @Override
+    public void deliver(String node, long number, Letter letter) {
+        if (letter.type().equals("init")) {
+            events.accept(NodeEvent.Sent.initOk(letter));
+        } else {
+            running(node).receive(letter);
+        }
+    }
+
+    private SimulatedNode<?, ?> running(String node) {
+        var running = nodes.get(node);
+        if (running == null) {
+            throw new IllegalArgumentException(node + " was never started");
+        }
+        return running;
+    }
+
+    @Override
+    public Optional<String> refusal(String node) {
+        return running(node).refusal();
+    }
+
+    @Override
+    public Optional<SimulatedNode<?, ?>> simulated(String node) {
+        return Optional.of(running(node));
+    }
+
+    @Override
+    public long firedFaultPoints() {
+        return firedFaultPoints;
+    }
+
+    @Override
+    public List<String> logTail(String node) {
+        return List.of();
+    }
+}

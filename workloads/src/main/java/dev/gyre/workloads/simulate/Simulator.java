@@ -1,0 +1,138 @@
+package dev.gyre.workloads.simulate;
+
+import dev.gyre.core.simulation.ExitGuard;
+import dev.gyre.core.simulation.NodeOutput;
+import dev.gyre.core.simulation.ReplicaComparison;
+import dev.gyre.core.simulation.SimulatedNetwork;
+import dev.gyre.core.simulation.Sometimes;
+import dev.gyre.core.simulation.StepBudget;
+import dev.gyre.core.simulation.Timeline;
+import dev.gyre.core.simulation.Transcript;
+import dev.gyre.workloads.engine.FaultAndRequestSchedule;
+import dev.gyre.workloads.engine.Run;
+import dev.gyre.workloads.engine.RunFailure;
+import dev.gyre.workloads.engine.RunObserver;
+import dev.gyre.workloads.engine.RunPlan;
+import dev.gyre.workloads.engine.RunResult;
+import dev.gyre.workloads.spec.WorkloadSpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/** Drives runs in virtual time, jumping from one scheduled action to the next. */
+public final class Simulator {
+    private Simulator() {}
+
+    /**
+     * A finished simulated run.
+     *
+     * @param result everything that the run recorded
+     * @param nanos the virtual time that it took
+     * @param traceHash a hash of all its events, which depends only on the seed
+     * @param schedule the faults and requests that occurred
+     * @param sometimes the {@code sometimes} assertions of its nodes
+     * @param transcript its messages with their payloads, if they were asked for
+     */
+    public record Simulated<I, O>(
+            RunResult<I, O> result,
+            long nanos,
+            long traceHash,
+            FaultAndRequestSchedule schedule,
+            Sometimes sometimes,
+            Optional<Transcript> transcript) {}
+
+    /**
+     * The options of a run.
+     *
+     * @param schedule the faults and operations, or empty to draw them from the plan's seed
+     * @param transcribes whether to keep a transcript, for comparison with another run
+     * @param onExit called during the shutdown of the JVM with the aborted run in which a node called
+     *     {@link System#exit}; returns the exit code
+     */
+    public record Controls(
+            Optional<FaultAndRequestSchedule> schedule, boolean transcribes, ToIntFunction<Simulated<?, ?>> onExit) {}
+
+    /** Runs a plan to its end. */
+    public static <I, O> Simulated<I, O> run(
+            RunPlan plan, WorkloadSpec<I, O> workload, Program<?, ?> program, RunObserver observer) {
+        return run(plan, Optional.empty(), workload, program, observer);
+    }
+
+    /**
+     * Runs a plan to its end, with given faults and operations.
+     *
+     * @param schedule empty to draw them from the plan's seed
+     * @throws IllegalArgumentException if the schedule does not fit the plan or the workload; the message says where
+     */
+    public static <I, O> Simulated<I, O> run(
+            RunPlan plan,
+            Optional<FaultAndRequestSchedule> schedule,
+            WorkloadSpec<I, O> workload,
+            Program<?, ?> program,
+            RunObserver observer) {
+        return run(plan, new Controls(schedule, false, aborted -> 1), workload, program, observer);
+    }
+
+    /**
+     * Runs a plan to its end. What the nodes log or print goes to the observer.
+     *
+     * @throws IllegalArgumentException if the schedule does not fit the plan or the workload; the message says where
+     */
+    public static <I, O> Simulated<I, O> run(
+            RunPlan plan, Controls controls, WorkloadSpec<I, O> workload, Program<?, ?> program, RunObserver observer) {
+        program.beforeEachRun().accept(plan.random().seed());
+        var timeline = new Timeline();
+        var transcript = controls.transcribes ? Optional.of(new Transcript(timeline)) : Optional.<Transcript>empty();
+        var replicas = transcript.map(ReplicaComparison::new).orElseGet(ReplicaComparison::new);
+        var host = new SimulatedClusterHost(program, plan, timeline, replicas);
+        var budget = new StepBudget(timeline, program.stepBudget());
+        var run = new Run<>(plan, workload, timeline, host, observer);
+        controls.schedule.ifPresent(run::follow);
+        run.addListener(budget);
+        transcript.ifPresent(run::addListener);
+        host.connect(run::accept);
+        Supplier<Simulated<I, O>> result = () -> new Simulated<>(
+                run.result(), timeline.nowNanos(), run.traceHash(), run.schedule(), host.sometimes(), transcript);
+
+        var output = NodeOutput.capture(timeline, line -> observer.log(line.atNanos(), line.node(), line.text()));
+        var guard = ExitGuard.watch(timeline, exit -> {
+            run.accept(StackTraces.exited(exit));
+            return controls.onExit.applyAsInt(result.get());
+        });
+        try (output;
+                guard) {
+            drive(run, timeline, budget);
+        }
+        return result.get();
+    }
+
+    private static void drive(Run<?, ?> run, Timeline timeline, StepBudget budget) {
+        run.start();
+        try {
+            while (!run.isDone() && timeline.runNext(Long.MAX_VALUE)) {
+                budget.exceeded().ifPresent(description -> run.abort(livelock(description)));
+            }
+        } catch (IllegalStateException e) {
+            if (!isFromNetwork(e)) {
+                throw e;
+            }
+            run.abort(RunFailure.ofCluster("A node modified a message: " + e.getMessage(), List.of()));
+        }
+    }
+
+    /** Returns whether the network has refused a delivery, which it does if the payload was changed in flight. */
+    private static boolean isFromNetwork(IllegalStateException e) {
+        var stack = e.getStackTrace();
+        return stack.length > 0 && stack[0].getClassName().equals(SimulatedNetwork.class.getName());
+    }
+
+    /** Splits the description of a livelock into its first sentence and the evidence. */
+    private static RunFailure livelock(String description) {
+        var parts = description.split("\\. ", 2);
+        var evidence = new ArrayList<>(parts[1].lines().toList());
+        evidence.add("If the nodes do need this many steps, raise --step-budget");
+        return RunFailure.ofCluster("The nodes are in a " + parts[0], evidence);
+    }
+}

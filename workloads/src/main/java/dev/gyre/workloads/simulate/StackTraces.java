@@ -1,0 +1,52 @@
+package dev.gyre.workloads.simulate;
+
+import dev.gyre.core.simulation.ExitGuard;
+import dev.gyre.core.simulation.UserFrames;
+import dev.gyre.workloads.engine.NodeEvent;
+import dev.gyre.workloads.text.Phrases;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Formats the stack traces of simulated nodes, without the frames of the JDK and the simulator. */
+final class StackTraces {
+    /** The exceptions shown of a chain of causes, which may form a cycle. */
+    private static final int CAUSES_MAX = 8;
+
+    private static final int TEXT_MAX = 1_000;
+
+    private StackTraces() {}
+
+    /** Returns the event for a node that threw an exception. */
+    static NodeEvent.Ended threw(String node, Throwable failure) {
+        var frames = UserFrames.of(failure);
+        var causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(CAUSES_MAX)
+                .map(cause -> Phrases.abridged(cause.toString(), TEXT_MAX))
+                .toList();
+        var heading = String.join("\nCaused by: ", causes);
+        boolean addsNothing = frames.isEmpty() && causes.size() == 1;
+        return new NodeEvent.Ended(
+                node, "threw " + causes.getFirst() + place(frames), addsNothing ? List.of() : lines(heading, frames));
+    }
+
+    /** Returns the event for a node that called {@link System#exit}. */
+    static NodeEvent.Ended exited(ExitGuard.Exit exit) {
+        return new NodeEvent.Ended(
+                exit.node(), "called System.exit" + place(exit.stack()), lines("System.exit", exit.stack()));
+    }
+
+    /** Returns the innermost place, such as {@code " at Echo.java:17"}, or an empty string. */
+    private static String place(List<StackTraceElement> frames) {
+        return frames.stream()
+                .filter(frame -> frame.getFileName() != null)
+                .findFirst()
+                .map(frame -> " at " + frame.getFileName() + ":" + frame.getLineNumber())
+                .orElse("");
+    }
+
+    private static List<String> lines(String heading, List<StackTraceElement> frames) {
+        return Stream.concat(heading.lines(), frames.stream().map(frame -> "    at " + frame))
+                .toList();
+    }
+}
