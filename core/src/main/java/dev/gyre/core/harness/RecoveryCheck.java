@@ -22,8 +22,11 @@ public final class RecoveryCheck {
     /** The pause before a probe is repeated: long enough not to be a load, and short compared with an election. */
     public static final long RETRY_NANOS = 250_000_000;
 
-    /** The beginning of the description of a faulty node that claims to be ready. */
-    public static final String FALSELY_READY = "A node is ready but cannot serve";
+    /** The kind of violation in which a healed node does not serve. */
+public static final String NO_RECOVERY = "no-recovery";
+
+/** The kind of violation in which a faulty node claims to be ready. */
+public static final String FALSELY_READY = "falsely-ready";
 
     /** The errors that describe the stored value, which only a node that has served the request can know. */
     private static final List<ErrorCode> ANSWERS =
@@ -35,10 +38,17 @@ public final class RecoveryCheck {
     private final List<String> faulty;
     private final SortedMap<String, String> stalled = new TreeMap<>();
     private final SortedMap<String, String> falselyReady = new TreeMap<>();
-    private final Promise<Optional<String>> verdict = new Promise<>();
+    private final Promise<Optional<Violation>> verdict = new Promise<>();
     private int undecided;
 
-    /** The cluster under test, and the time in which it runs. */
+    /**
+     * A violation of liveness.
+     *
+     * @param kind {@link #NO_RECOVERY} or {@link #FALSELY_READY}
+     */
+public record Violation(String kind, String description) {}
+
+/** The cluster under test, and the time in which it runs. */
     public interface Cluster {
         /** Returns the current time in nanoseconds. */
         long nowNanos();
@@ -66,9 +76,9 @@ public final class RecoveryCheck {
      *
      * @param healed the nodes that must serve
      * @param faulty the nodes that must serve only if they report that they are ready
-     * @return a promise of the description of the violation, which is empty if there is none
+     * @return a promise of the violation, which is empty if there is none
      */
-    public static Promise<Optional<String>> start(
+    public static Promise<Optional<Violation>> start(
             Cluster cluster, List<String> healed, List<String> faulty, long limitNanos) {
         var check = new RecoveryCheck(cluster, limitNanos, faulty, healed.size() + faulty.size() + 1);
         healed.forEach(node -> check.probe(node, true));
@@ -134,20 +144,20 @@ public final class RecoveryCheck {
         }
     }
 
-    private Optional<String> violation() {
+    private Optional<Violation> violation() {
         var limit = BigDecimal.valueOf(limitNanos, 9).stripTrailingZeros().toPlainString() + " s";
         if (!stalled.isEmpty()) {
-            return Optional.of("The cluster does not recover: " + String.join(", ", stalled.keySet())
+            return Optional.of(new Violation(NO_RECOVERY, "The cluster does not recover: " + String.join(", ", stalled.keySet())
                     + " did not serve for " + limit + ", although "
                     + (faulty.isEmpty()
                             ? "all faults were healed."
                             : "a majority was healed, and only " + String.join(", ", faulty) + " stayed faulty.")
-                    + String.join("", stalled.values()));
+                    + String.join("", stalled.values())));
         }
         if (!falselyReady.isEmpty()) {
-            return Optional.of(FALSELY_READY + ": " + String.join(", ", falselyReady.keySet())
+            return Optional.of(new Violation(FALSELY_READY, "A node is ready but cannot serve: " + String.join(", ", falselyReady.keySet())
                     + " did not serve for " + limit + ", and should have called Monitoring.notReady."
-                    + String.join("", falselyReady.values()));
+                    + String.join("", falselyReady.values())));
         }
         return Optional.empty();
     }

@@ -388,7 +388,7 @@ public final class SimulationRun<M> {
                     + Wording.time(timeline.nowNanos()));
         }
         verdict.outcome().orThrow().ifPresent(violation -> {
-            throw new NoRecovery(violation);
+            throw new NoRecovery(violation.description());
         });
     }
 

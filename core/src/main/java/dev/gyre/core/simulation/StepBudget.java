@@ -55,22 +55,35 @@ public final class StepBudget implements SimulatedNetwork.Observer {
         }
     }
 
-    /** Returns a description in several lines if the budget is exceeded, and otherwise an empty result. */
-    public Optional<String> exceeded() {
+    /**
+     * The description of an exceeded budget.
+     *
+     * @param summary one clause that names the limit
+     * @param evidence lines about the steps that keep the run busy
+     */
+public record Overrun(String summary, String evidence) {}
+
+/** Returns a description in several lines if the budget is exceeded, and otherwise an empty result. */
+public Optional<String> exceeded() {
+return overrun().map(found -> "livelock: " + found.summary + ". " + found.evidence);
+}
+
+/** Returns the parts of that description. */
+public Optional<Overrun> overrun() {
         if (timeline.stepsAtInstant() > steps) {
-            return Optional.of("livelock: virtual time stands still at " + Wording.time(timeline.nowNanos()) + " after "
-                    + steps + " steps" + culprits());
+            return Optional.of(new Overrun("virtual time stands still at " + Wording.time(timeline.nowNanos()) + " after "
+                    + steps + " steps" , culprits()));
         }
         if (timeline.waiting() > steps) {
-            return Optional.of("livelock: more than " + steps + " messages and other steps are waiting at "
-                    + Wording.time(timeline.nowNanos()) + culprits());
+            return Optional.of(new Overrun("more than " + steps + " messages and other steps are waiting at "
+                    + Wording.time(timeline.nowNanos()) , culprits()));
         }
         return Optional.empty();
     }
 
     private String culprits() {
         if (recent.isEmpty()) {
-            return ". No message is being delivered; look for a timer or an action that schedules itself without delay"
+            return "No message is being delivered; look for a timer or an action that schedules itself without delay"
                     + timeline.lastNode()
                             .map(node -> ". The last node to run was " + node)
                             .orElse("");
@@ -82,7 +95,7 @@ public final class StepBudget implements SimulatedNetwork.Observer {
             counts.merge(route, 1, Integer::sum);
             examples.put(route, letter);
         }
-        var text = new StringBuilder(". These messages are circling (of the last " + recent.size() + "):");
+        var text = new StringBuilder("These messages are circling (of the last " + recent.size() + "):");
         examples.entrySet().stream()
                 .map(route -> Map.entry(
                         (route.getKey() + " " + route.getValue().summary()).strip(),

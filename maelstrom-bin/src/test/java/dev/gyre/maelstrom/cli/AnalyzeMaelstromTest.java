@@ -75,7 +75,7 @@ class AnalyzeMaelstromTest extends CommandLineTest {
         stored("txn-list-append", "", STALE_READ);
 
         assertThat(command("analyze " + where)).as(err()).isOne();
-        assertThat(out()).contains("Not strict-serializable");
+        assertThat(out()).contains(":kind \"G-single-realtime\"");
     }
 
     @Test
@@ -83,7 +83,7 @@ class AnalyzeMaelstromTest extends CommandLineTest {
         var run = stored("my database", "-w append", STALE_READ);
 
         assertThat(run("analyze", run.toString())).as(err()).isOne();
-        assertThat(out()).contains("Not strict-serializable");
+        assertThat(out()).contains(":kind \"G-single-realtime\"");
     }
 
     @Test

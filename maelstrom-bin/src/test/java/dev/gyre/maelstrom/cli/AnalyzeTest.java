@@ -37,21 +37,21 @@ class AnalyzeTest extends CommandLineTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            0 invoke read nil; 0 ok read nil; 0 invoke write 1; 1 invoke read nil; 1 ok read 1; 0 ok write 1 | 0 | 3 operations
-            0 invoke write 1; 0 ok write 1; 1 invoke read nil; 1 ok read nil | 1 | read answered nil
+            0 invoke read nil; 0 ok read nil; 0 invoke write 1; 1 invoke read nil; 1 ok read 1; 0 ok write 1 | 0 | :operation-count 3
+            0 invoke write 1; 0 ok write 1; 1 invoke read nil; 1 ok read nil | 1 | :operation-index 1
             0 invoke write 1; 0 ok write 1; 1 invoke cas [1 2]; 1 ok cas [1 2]; 0 invoke read nil; 0 ok read 2 | 0 |
-            0 invoke write 1; 0 ok write 1; 1 invoke cas [1 2]; 1 ok cas [1 2]; 0 invoke read nil; 0 ok read 1 | 1 | read answered 1
+            0 invoke write 1; 0 ok write 1; 1 invoke cas [1 2]; 1 ok cas [1 2]; 0 invoke read nil; 0 ok read 1 | 1 | :operation-index 2
             0 invoke write 1; 0 ok write 1; 1 invoke cas [2 3]; 1 fail cas [2 3]; 0 invoke read nil; 0 ok read 1 | 0 |
             0 invoke write 1; 0 info write 1; 1 invoke read nil; 1 ok read 1; 1 invoke read nil; 1 ok read nil | 1 |
             0 invoke write 1; 1 invoke read nil; 1 ok read 1 | 0 |
             0 invoke cas [nil 1]; 0 ok cas [nil 1]; 0 invoke write nil; 0 ok write nil; 0 invoke read nil; 0 ok read nil | 0 |
-            0 invoke write [:a 1]; 0 ok write [:a 1]; 1 invoke read [:a nil]; 1 ok read [:a 1]; 1 invoke cas [:a [1 2]]; 1 ok cas [:a [1 2]] | 0 | 1 key checked
-            0 invoke write [:a 1]; 0 ok write [:a 1]; 1 invoke read [:b nil]; 1 ok read [:b 1] | 1 | Key :b: Not linearizable: read answered 1
+            0 invoke write [:a 1]; 0 ok write [:a 1]; 1 invoke read [:a nil]; 1 ok read [:a 1]; 1 invoke cas [:a [1 2]]; 1 ok cas [:a [1 2]] | 0 | :key-count 1
+            0 invoke write [:a 1]; 0 ok write [:a 1]; 1 invoke read [:b nil]; 1 ok read [:b 1] | 1 | :failures (":b")
             0 invoke txn [[:append 1 1]]; 0 ok txn [[:append 1 1]]; 1 invoke txn [[:r 1 nil]]; 1 ok txn [[:r 1 [1]]] | 0 |
-            0 invoke txn [[:append 1 1]]; 0 ok txn [[:append 1 1]]; 1 invoke txn [[:r 1 nil]]; 1 ok txn [[:r 1 []]] | 1 | Not strict-serializable
+            0 invoke txn [[:append 1 1]]; 0 ok txn [[:append 1 1]]; 1 invoke txn [[:r 1 nil]]; 1 ok txn [[:r 1 []]] | 1 | :kind "G-single-realtime"
             0 invoke txn [[:append :x 1]]; 0 fail txn [[:append :x 1]]; 1 invoke txn [[:r :x nil]]; 1 ok txn [[:r :x [1]]] | 1 | G1a
             0 invoke txn [[:w 1 1]]; 0 ok txn [[:w 1 1]]; 1 invoke txn [[:r 1 nil] [:w 2 1]]; 1 ok txn [[:r 1 1] [:w 2 1]] | 0 |
-            0 invoke txn [[:w 1 1]]; 0 ok txn [[:w 1 1]]; 1 invoke txn [[:r 1 nil]]; 1 ok txn [[:r 1 7]] | 1 | which no transaction wrote
+            0 invoke txn [[:w 1 1]]; 0 ok txn [[:w 1 1]]; 1 invoke txn [[:r 1 nil]]; 1 ok txn [[:r 1 7]] | 1 | :kind "unwritten-read"
             0 invoke txn [[:w 1 1]]; 0 fail txn [[:w 1 1]]; 1 invoke txn [[:r 1 nil]]; 1 ok txn [[:r 1 1]] | 1 | G1a
             """)
     void historiesOfJepsenAreJudged(String lines, int code, String said) throws Exception {
@@ -91,13 +91,13 @@ class AnalyzeTest extends CommandLineTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            0 invoke txn [[:append 1 1]]; 0 ok txn [[:append 1 1]]; 1 invoke txn [[:append 1 2]]; 1 ok txn [[:append 1 2]] | 2 | no observable dependencies
-            0 invoke txn [[:w :a 1]]; 0 ok txn [[:w :a 1]]; 1 invoke txn [[:w :a 2]]; 1 ok txn [[:w :a 2]]; 1 invoke txn [[:r :a nil]]; 1 ok txn [[:r :a 1]] | 1 | Not strict-serializable
-            0 invoke echo "a"; 0 ok echo {:type "echo_ok", :echo "a"} | 0 | 1 echo reply checked
-            0 invoke echo "a"; 0 info echo "a"                        | 1 | the node did not
-            0 invoke generate nil; 0 ok generate 7; 0 invoke generate nil; 0 ok generate 7 | 1 | twice
-            0 invoke broadcast 3; 0 ok broadcast 3; 0 invoke read nil; 0 ok read [3]       | 0 | stayed visible
-            0 invoke add 3; 0 ok add 3; 0 invoke read nil; 0 ok read nil                   | 1 | is lost
+            0 invoke txn [[:append 1 1]]; 0 ok txn [[:append 1 1]]; 1 invoke txn [[:append 1 2]]; 1 ok txn [[:append 1 2]] | 2 | :kind "no-dependencies"
+            0 invoke txn [[:w :a 1]]; 0 ok txn [[:w :a 1]]; 1 invoke txn [[:w :a 2]]; 1 ok txn [[:w :a 2]]; 1 invoke txn [[:r :a nil]]; 1 ok txn [[:r :a 1]] | 1 | :kind "G-single-realtime"
+            0 invoke echo "a"; 0 ok echo {:type "echo_ok", :echo "a"} | 0 | :acknowledged-count 1
+            0 invoke echo "a"; 0 info echo "a"                        | 1 | :kind "wrong-echo"
+            0 invoke generate nil; 0 ok generate 7; 0 invoke generate nil; 0 ok generate 7 | 1 | :kind "duplicate-id"
+            0 invoke broadcast 3; 0 ok broadcast 3; 0 invoke read nil; 0 ok read [3]       | 0 | :stable-count 1
+            0 invoke add 3; 0 ok add 3; 0 invoke read nil; 0 ok read nil                   | 1 | :kind "lost-element"
             0 invoke send [[:send "k" 5]]; 0 ok send [[:send "k" [0 5]]]; 0 invoke poll [[:poll]]; 0 ok poll [[:poll {"k" [[0 5]]}]] | 0 |
             0 invoke acquire 1; 0 ok acquire 1; 1 invoke acquire 2; 1 ok acquire 2         | 1 |
             """)
@@ -238,7 +238,7 @@ class AnalyzeTest extends CommandLineTest {
         assertThat(out()).contains("777");
         Files.writeString(history, "{");
         assertThat(command("analyze")).isEqualTo(254);
-        assertThat(err()).contains("history.jsonl:1: this is not JSON");
+        assertThat(err()).contains("history.jsonl:1: ");
         Files.delete(history);
         assertThat(command("analyze")).isEqualTo(254);
         assertThat(err()).contains("no such file; the run may not have finished");

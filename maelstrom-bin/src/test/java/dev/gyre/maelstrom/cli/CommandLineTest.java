@@ -1,5 +1,8 @@
 package dev.gyre.maelstrom.cli;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import dev.gyre.workloads.json.Json;
+import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.ByteArrayOutputStream;
@@ -49,7 +52,13 @@ abstract class CommandLineTest {
         return run(words.replace("FOLDER", folder.toString()).split(" +"));
     }
 
-    /** Replays a stored run that has failed, and checks that it fails again with the same history. */
+    /** Returns a value in the results of the latest stored run, by a JSON pointer such as {@code /failure/kind}. */
+String result(String pointer) {
+var file = store().resolve("latest/results.json");
+return assertDoesNotThrow(() -> Json.parse(Files.readString(file))).at(pointer).asText();
+}
+
+/** Replays a stored run that has failed, and checks that it fails again with the same history. */
     void assertFailureReplays(Path run) throws IOException {
         var stored = run.toRealPath();
         assertThat(run("replay", stored.toString())).as(this::out).isOne();

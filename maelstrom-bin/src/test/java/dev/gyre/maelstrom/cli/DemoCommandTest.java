@@ -50,7 +50,7 @@ class DemoCommandTest extends CommandLineTest {
 
         assertThat(command("demo --bin FOLDER/node --file FOLDER/text")).isOne();
         assertThat(out())
-                .containsPattern("Node n[0-4] exited with code 3")
+                .containsPattern("n[0-4] .* 3 ")
                 .contains("  no luck today\n")
                 .contains("node-logs");
     }

@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.cli;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ErrorCode;
@@ -80,10 +81,7 @@ class FirstStepsTest {
         var broken = new Program<>(Msg.class, BrokenNode.factory(false));
         Seeds.of(1, 30)
                 .pinned(WITHOUT_MAJORITY)
-                .forEach(seed -> assertThat(run(testCommand("lin-kv"), broken, seed)
-                                .sentences()
-                                .getFirst())
-                        .contains("Not linearizable"));
+                .forEach(seed -> assertThat(run(testCommand("lin-kv"), broken, seed).map().get("workload")).hasFieldOrPropertyWithValue("kind", "not-linearizable"));
     }
 
     @Test
@@ -92,7 +90,7 @@ class FirstStepsTest {
                 run(testCommand("lin-kv"), new Program<>(Msg.class, BrokenNode.factory(true)), WITHOUT_MAJORITY[0]);
 
         assertThat(results.validity()).isEqualTo(Validity.INVALID);
-        assertThat(results.sentences()).contains("No cas operation succeeded.");
+        assertThat(results.map().get("stats")).extracting("never-served", LIST).contains("cas");
     }
 
     /** The folder has a node named {@code echo}, which {@code make} and {@code xargs} would run instead of the system's. */

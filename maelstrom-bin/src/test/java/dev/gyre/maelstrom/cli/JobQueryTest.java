@@ -185,7 +185,7 @@ class JobQueryTest {
         assertThat(output()).contains("are: \"price\", \"total\"");
         assertThat(run(environment, options, "query", "total", "alice", "--entry", "x"))
                 .isOne();
-        assertThat(output()).contains("is not a map");
+        assertThat(output()).contains("\"total\"", "map");
         assertThat(run(environment, options, "query", "price", "{hour")).isEqualTo(JobCommand.USAGE);
     }
 

@@ -17,7 +17,8 @@ class NemesisReplicaTest extends CommandLineTest {
 
         assertThat(command(broadcast + " --nemesis kill")).as(out()).isZero();
         assertThat(command(broadcast + " --nemesis kill-wipe")).isOne();
-        assertThat(out()).contains("is lost", "fault: kill-wipe [n0]");
+        assertThat(result("/workload/kind")).isEqualTo("lost-element");
+assertThat(out()).contains( "fault: kill-wipe [n0]");
     }
 
     @Test

@@ -50,12 +50,12 @@ class NoEmptyPassTest extends CommandLineTest {
 
     @ParameterizedTest
     @CsvSource({
-        "g-counter, refuses, No add operation succeeded",
-        "lin-kv, forgets, No cas operation succeeded",
-        "broadcast, forgets, is lost"
+        "g-counter, refuses, :never-served (\"add\"",
+        "lin-kv, forgets, :never-served (\"cas\"",
+        "broadcast, forgets, lost-element"
     })
     @ReleaseCheck
-    void testCallsAUselessProcessInvalid(String workload, String behaviour, String sentence) {
+    void testCallsAUselessProcessInvalid(String workload, String behaviour, String result) {
         var java = Path.of(System.getProperty("java.home"), "bin", "java");
         int code = command(
                 "test --node-count 1 --concurrency 2 --rate 200 --time-limit 1 --final-wait 0 --recovery-limit 0.5 --seed 1 -w "
@@ -63,6 +63,6 @@ class NoEmptyPassTest extends CommandLineTest {
                         + System.getProperty("java.class.path") + " " + NODE + " " + workload + " " + behaviour);
 
         assertThat(code).as(out() + err()).isEqualTo(ExitCode.INVALID);
-        assertThat(out()).contains(sentence);
+        assertThat(out()).contains(result);
     }
 }

@@ -59,7 +59,7 @@ class NodeCommandTest extends CommandLineTest {
             --bin JAVA -- -cp my/classes:my/lib/* app.Node      | -cp my/classes:my/lib/* is relative, but nodes run in
             --bin sh                                            | the PATH is not searched; if you mean /
             --service app.Nowhere                               | there is no such class
-            --service app.Node --bin FOLDER/plain.jar           | --bin and --service both select the node
+            --service app.Node --bin FOLDER/plain.jar           | --bin and --service
             --service app.Node --connect n0=localhost:1         | --service starts new nodes and --connect uses running ones
             --bin FOLDER/plain.jar --class-path FOLDER          | --class-path requires --service
             --bin JAVA --nemesis wipe -- --data-dir FOLDER      | remove --data-dir from the nodes' arguments

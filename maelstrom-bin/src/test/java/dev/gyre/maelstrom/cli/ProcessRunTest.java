@@ -65,45 +65,44 @@ class ProcessRunTest {
         assertThat(test("broadcast", 1, "messages", "DUPLICATED_ELEMENT")).isZero();
 
         assertThat(out())
-                .startsWith("Warning: A read ")
-                .contains("2 times. This is allowed, because Maelstrom's checker");
+                .startsWith("Warning: ")
+                .contains(":warning ").containsPattern(":duplicated-count [1-9]");
     }
 
     @ParameterizedTest
     @CsvSource({
-        "echo,1,-,WRONG_ECHO,the node replied \"no\"",
-        "unique-ids,1,-,DUPLICATE_ID,was returned twice",
-        "broadcast,2,messages,LOST_ELEMENT,is lost",
-        "g-set,1,value,ELEMENT_NEVER_ADDED,returned element 1000000",
-        "g-counter,2,counter,STALE_COUNTER,final read returned",
-        "pn-counter,2,counter,STALE_COUNTER,final read returned",
-        "broadcast,1,messages,EXTRA_KEY_IN_REPLY,No broadcast operation succeeded",
-        "lin-kv,1,-,FORGETS,Key 0: ",
-        "kafka,1,-,FORGETS,was never polled"
+        "echo,1,-,WRONG_ECHO,wrong-echo,\"no\"",
+        "unique-ids,1,-,DUPLICATE_ID,duplicate-id,:duplicated",
+        "broadcast,2,messages,LOST_ELEMENT,lost-element,:lost",
+        "g-set,1,value,ELEMENT_NEVER_ADDED,invented-element,:unexpected (1000000",
+        "g-counter,2,counter,STALE_COUNTER,wrong-sum,:final-reads",
+        "pn-counter,2,counter,STALE_COUNTER,wrong-sum,:final-reads",
+        "lin-kv,1,-,FORGETS,not-linearizable,:failures (\"0\"",
+        "kafka,1,-,FORGETS,lost-write,:bad-error-types"
     })
     @Slow
-    void wrongNodesAreRejectedWithASentence(String workload, int nodes, String read, String fault, String sentence) {
+    void wrongNodesAreRejectedWithTheirAnomaly(String workload, int nodes, String read, String fault, String kind, String detail) {
         int code = test(workload, nodes, read, fault);
 
-        assertThat(out()).endsWith("Analysis invalid! (ﾉಥ益ಥ）ﾉ ┻━┻\n").contains(sentence);
+        assertThat(out()).endsWith("Analysis invalid! (ﾉಥ益ಥ）ﾉ ┻━┻\n").contains(":kind \"" + kind + "\"", detail);
         assertThat(code).isEqualTo(1);
     }
 
     @ParameterizedTest
     @CsvSource({
-        "DIES,Node n0 exited with code 3,something terrible happened",
-        "GARBAGE,Line \\d+ of node n0's output is not JSON,The line is: Got a message!",
-        "UNKNOWN_DEST,'.*n0.*dest.*\"n77\"','\"type\":\"hello\"'",
-        "REJECTS_INIT,Node n0 answered init with,not today",
-        "MUTE,Node n0 did not answer init within 10 s,n0 says nothing"
+        "DIES,node-ended,n0 exited with code 3,something terrible happened",
+        "GARBAGE,invalid-line,n0,Got a message!",
+        "UNKNOWN_DEST,unknown-address,'n0.*dest.*\"n77\"','\"type\":\"hello\"'",
+        "REJECTS_INIT,wrong-answer,n0.*init,not today",
+        "MUTE,no-answer,n0.*init.* 10 s,n0 says nothing"
     })
     @Slow
-    void nodesThatBreakTheRulesEndTheRunAtOnce(String fault, String sentence, String detail) {
+    void nodesThatBreakTheRulesEndTheRunAtOnce(String fault, String kind, String firstLine, String detail) {
         int code = test("broadcast", 1, "messages", fault);
 
         assertThat(out())
-                .matches("(?s)" + sentence + ".*")
-                .contains(detail)
+                .containsPattern("^.*" + firstLine)
+                .contains(":kind \"" + kind + "\"", detail)
                 .endsWith("Analysis invalid! (ﾉಥ益ಥ）ﾉ ┻━┻\n");
         assertThat(code).isEqualTo(1);
     }
@@ -134,11 +133,18 @@ class ProcessRunTest {
     }
 
     @Test
+    @Slow
+    void replyWithAnExtraKeyIsNotASuccess() {
+        assertThat(test("broadcast", 1, "messages", "EXTRA_KEY_IN_REPLY")).isOne();
+        assertThat(out()).contains(":never-served (\"broadcast\"");
+    }
+
+    @Test
     void aNodeThatCannotBeStartedEndsTheRun() throws Exception {
         var script = executable("no-interpreter", "#!/nowhere/sh\n");
 
         assertThat(run("test", "-w", "echo", "--bin", script.toString())).isEqualTo(1);
-        assertThat(out()).contains("Node n1 could not be started").contains("is it an executable");
+        assertThat(out()).contains(":kind \"not-started\"", ":node \"n1\"").contains("is it an executable");
     }
 
     @Test

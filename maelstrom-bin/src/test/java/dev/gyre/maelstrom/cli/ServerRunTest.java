@@ -51,14 +51,15 @@ class ServerRunTest extends CommandLineTest {
             restarted.get().close();
         }
         assertThat(command("test -w echo --connect n0")).isEqualTo(254);
-        assertThat(err()).contains("--connect: the peers must have the form n0=host:port");
+        assertThat(err()).contains("--connect: ", "\"n0\"");
     }
 
     @Test
     void processThatIsNoServerIsToldOf() {
         assertThat(command("test -w echo --transport tcp --node-count 1 --bin /bin/true"))
                 .isOne();
-        assertThat(out()).contains("Node n0 exited with code 0");
+        assertThat(result("/failure/kind")).isEqualTo("node-ended");
+assertThat(result("/failure/sentence")).contains("n0", " 0 ");
     }
 
     @Test

@@ -68,7 +68,8 @@ class SimulateCommandTest extends CommandLineTest {
         assertThat(out()).startsWith("No cas operation succeeded in 2 seeds.").contains("never served");
 
         assertThat(command("replay")).isOne();
-        assertThat(out()).contains("No cas operation succeeded.");
+        assertThat(result("/stats/never-served/0")).isEqualTo("cas");
+
     }
 
     @Test
@@ -116,8 +117,8 @@ class SimulateCommandTest extends CommandLineTest {
     @Test
     void messagesThatCircleAreALivelockThatIsShrunkAndReplayed() {
         assertThat(command(misbehaving("circles", "--step-budget 500"))).isOne();
-        assertThat(out())
-                .startsWith("The nodes are in a livelock: virtual time stands still")
+        assertThat(result("/failure/kind")).isEqualTo("livelock");
+assertThat(out()).startsWith(result("/failure/sentence"))
                 .contains("n0 -> n1 pass", "to 2 nodes, 0 faults and 1 operation:\n►");
 
         assertThat(command("replay")).isOne();

@@ -36,10 +36,12 @@ class SimulatedWorldsTest extends CommandLineTest {
         assertThat(sweep("gives-up", faults + " --recovery-limit 0")).as(out()).isZero();
 
         assertThat(sweep("gives-up", faults)).isOne();
-        assertThat(out()).startsWith("The cluster does not recover: n").contains("for 30 s", "a peer is dead");
+        assertThat(result("/recovery/kind")).isEqualTo(RecoveryCheck.NO_RECOVERY);
+assertThat(out()).startsWith(result("/recovery/sentence")).contains(" 30 s", "a peer is dead");
         for (var again : List.of("replay", "analyze", "shrink")) {
             assertThat(command(again)).as(again).isOne();
-            assertThat(out()).contains("The cluster does not recover");
+            assertThat(result("/recovery/kind")).isEqualTo(RecoveryCheck.NO_RECOVERY);
+assertThat(out()).contains("a peer is dead", "--recovery-limit");
         }
         assertThat(out()).contains("1 fault and 1 operation");
     }
@@ -47,7 +49,8 @@ class SimulatedWorldsTest extends CommandLineTest {
     @Test
     void nodeThatStopsServingWithoutAnyFaultIsInvalid() {
         assertThat(sweep("tires", "--node-count 2")).isOne();
-        assertThat(out()).contains("The cluster does not recover", "too tired");
+        assertThat(result("/recovery/kind")).isEqualTo(RecoveryCheck.NO_RECOVERY);
+assertThat(out()).contains( "too tired");
     }
 
     @Test
@@ -56,10 +59,12 @@ class SimulatedWorldsTest extends CommandLineTest {
         assertThat(sweep("needs-majority", flags)).as(out()).isZero();
 
         assertThat(sweep("needs-all", flags)).isOne();
-        assertThat(out()).startsWith("The cluster does not recover");
+        assertThat(result("/recovery/kind")).isEqualTo(RecoveryCheck.NO_RECOVERY);
+
 
         assertThat(sweep("boasts", flags)).isOne();
-        assertThat(out()).startsWith(RecoveryCheck.FALSELY_READY);
+        assertThat(result("/recovery/kind")).isEqualTo(RecoveryCheck.FALSELY_READY);
+
     }
 
     @ParameterizedTest
@@ -90,7 +95,7 @@ class SimulatedWorldsTest extends CommandLineTest {
     @Test
     void oneRequestedFaultThatIsNeverInjectedMakesTheVerdictUnknown() {
         assertThat(sweep("none", "--nemesis pause,fault-points")).isEqualTo(ExitCode.UNKNOWN);
-        assertThat(out()).startsWith("The fault fault-points was requested, but never injected.");
+        assertThat(out().lines()).first().asString().contains("fault-points", "--nemesis-interval");
 
         assertThat(sweep("none", "--nemesis all")).as(out()).isZero();
     }

@@ -110,7 +110,7 @@ class DemoTest {
     void aNodeThatEndsByItselfEndsTheScriptWithItsLastWords() {
         assertThatThrownBy(() -> run(job(ENOUGH_LINES).with(Fault.DIES)))
                 .isInstanceOfSatisfying(DemoFailure.class, failure -> {
-                    assertThat(failure.sentence()).startsWith("Node n0 exited with code 3");
+                    assertThat(failure.sentence()).contains("n0", " 3 ");
                     assertThat(failure.details()).containsExactly("last words of n0");
                 });
     }

@@ -179,7 +179,7 @@ final class Arena implements AutoCloseable {
             case NodeEvent.Sent(var node, var line, var letter) -> take(node, letter);
             case NodeEvent.BadLine(var node, var line, var problem) ->
                 failures.add(node + " wrote a line that " + problem + ": " + line.text());
-            case NodeEvent.Ended(var node, var how, var stack) ->
+            case NodeEvent.Ended(var node, var how, var cause, var stack) ->
                 failures.add(node + " " + how + "\n" + String.join("\n", host.logTail(node)));
         }
     }

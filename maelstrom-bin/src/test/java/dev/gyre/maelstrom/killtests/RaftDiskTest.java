@@ -125,7 +125,7 @@ class RaftDiskTest {
             Files.copy(theirs, ours, StandardCopyOption.REPLACE_EXISTING);
             store.start("n2");
 
-            isRefused(store, "n1", "file " + ours, "belongs to \"raft/n2\" and not to \"raft/n1\"");
+            isRefused(store, "n1", "file " + ours, "\"raft/n2\"", "\"raft/n1\"");
         }
     }
 

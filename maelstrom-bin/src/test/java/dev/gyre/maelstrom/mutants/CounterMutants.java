@@ -24,7 +24,7 @@ final class CounterMutants {
             new Twist<>(GCounterNode.Msg.class, GCounterNode::new);
     private static final Twist<PnCounterNode.Msg, PnCounterNode.Signal> PN_COUNTER =
             new Twist<>(PnCounterNode.Msg.class, PnCounterNode::new);
-    private static final String WRONG_SUM = "A final read returned";
+    private static final String WRONG_SUM = "wrong-sum";
 
     private CounterMutants() {}
 

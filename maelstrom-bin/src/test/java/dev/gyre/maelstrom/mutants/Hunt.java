@@ -33,7 +33,7 @@ record Hunt(OptionalInt seeds, String sentence) {
             var results = Bed.run(mutant.workload(), mutant.program(), first + i);
             if (results.validity() == Validity.INVALID) {
                 var sentence = results.sentences().getFirst();
-                if (mutant.anomaly().matcher(sentence).find()) {
+                if (mutant.isExposedBy(results)) {
                     return new Hunt(OptionalInt.of(i + 1), sentence);
                 }
                 other = "caught for something else: " + sentence;

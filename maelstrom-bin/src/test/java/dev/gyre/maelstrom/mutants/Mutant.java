@@ -1,5 +1,7 @@
 package dev.gyre.maelstrom.mutants;
 
+import dev.gyre.workloads.result.Results;
+import dev.gyre.workloads.shrink.FailureSignature;
 import dev.gyre.workloads.simulate.Program;
 import java.util.regex.Pattern;
 
@@ -11,14 +13,19 @@ import java.util.regex.Pattern;
  * @param program the program that runs the node
  * @param isRare whether the bug shows so rarely that a search need not find it; this is reported as a limit of the
  *     simulation
- * @param anomaly the pattern that the verdict must match; a failure for any other reason does not count
+ * @param anomaly the pattern that the failure's signature must match; a failure for any other reason does not count
  */
 record Mutant(String workload, String name, Program<?, ?> program, boolean isRare, Pattern anomaly) {
     static Mutant of(String workload, String name, String anomaly, Program<?, ?> program) {
         return new Mutant(workload, name, program, false, Pattern.compile(anomaly));
     }
 
-    /** Returns a copy of this mutant that is marked as rare. */
+    /** Returns whether a run has failed by this mutant's anomaly. */
+boolean isExposedBy(Results results) {
+return FailureSignature.of(results).filter(signature -> anomaly.matcher(signature.text()).find()).isPresent();
+}
+
+/** Returns a copy of this mutant that is marked as rare. */
     Mutant rare() {
         return new Mutant(workload, name, program, true, anomaly);
     }

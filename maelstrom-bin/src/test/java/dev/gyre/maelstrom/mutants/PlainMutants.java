@@ -17,15 +17,15 @@ final class PlainMutants {
 
     static List<Mutant> all() {
         return List.of(
-                Mutant.of("echo", "leaves out the last letter of some texts", "Asked to echo", cut()),
-                Mutant.of("echo", "answers with the text of the request before", "Asked to echo", late()),
+                Mutant.of("echo", "leaves out the last letter of some texts", "wrong-echo", cut()),
+                Mutant.of("echo", "answers with the text of the request before", "wrong-echo", late()),
                 Mutant.of(
                         "unique-ids",
                         "the same random prefix after a restart",
-                        "was returned twice",
+                        "duplicate-id",
                         IDS.random(name -> new RandomStreams(7).fork(name))),
-                Mutant.of("unique-ids", "a counter on each node, and no name", "was returned twice", counter()),
-                Mutant.of("unique-ids", "the time in milliseconds as an id", "was returned twice", clock()));
+                Mutant.of("unique-ids", "a counter on each node, and no name", "duplicate-id", counter()),
+                Mutant.of("unique-ids", "the time in milliseconds as an id", "duplicate-id", clock()));
     }
 
     private static Program<?, ?> cut() {

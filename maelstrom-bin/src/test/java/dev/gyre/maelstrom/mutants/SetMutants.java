@@ -19,8 +19,8 @@ final class SetMutants {
             new Twist<>(BroadcastNode.Msg.class, node -> new BroadcastNode(node, Flags.read(Options::read)));
     private static final Twist<GSetNode.Msg, GSetNode.Signal> G_SET = new Twist<>(GSetNode.Msg.class, GSetNode::new);
 
-    private static final String LOST = "is lost";
-    private static final String MADE_UP = "which was never added";
+    private static final String LOST = "lost-element";
+    private static final String MADE_UP = "invented-element";
 
     private SetMutants() {}
 
@@ -33,7 +33,7 @@ final class SetMutants {
                 Mutant.of("broadcast", "passes on an element nobody added", MADE_UP, inventive()),
                 Mutant.of("g-set", "never gossips", LOST, gossips(0)),
                 Mutant.of("g-set", "gossips only once", LOST, gossips(1)),
-                Mutant.of("g-set", "the first node ignores the others", "A final read .* lacks", firstIsDeaf()),
+                Mutant.of("g-set", "the first node ignores the others", "incomplete-final-read", firstIsDeaf()),
                 Mutant.of("g-set", "never offers its last element", LOST, shy()));
     }
 

@@ -104,6 +104,6 @@ public final class ShrinkBenchmark {
         return new Case(
                 mutant,
                 shrunk,
-                mutant.anomaly().matcher(replayed.sentences().getFirst()).find());
+                mutant.isExposedBy(replayed));
     }
 }

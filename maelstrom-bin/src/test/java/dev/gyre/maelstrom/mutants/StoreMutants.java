@@ -18,9 +18,9 @@ import java.util.OptionalLong;
 final class StoreMutants {
     private static final Twist<KvMessage, Void> LIN_KV = new Twist<>(KvMessage.class, node -> new LinKvProxyNode());
     private static final Twist<LockNode.Msg, Void> LOCK = new Twist<>(LockNode.Msg.class, LockNode::new);
-    private static final String NO_ORDER = "Not linearizable";
-    private static final String BAD_ACQUIRE = "Not linearizable: acquire";
-    private static final String BAD_RELEASE = "Not linearizable: release";
+    private static final String NO_ORDER = "not-linearizable";
+    private static final String BAD_ACQUIRE = "not-linearizable Acquire";
+    private static final String BAD_RELEASE = "not-linearizable Release";
 
     private StoreMutants() {}
 
@@ -34,19 +34,19 @@ final class StoreMutants {
                 Mutant.of(
                         "lin-kv",
                         "reads what the node saw last",
-                        "Not linearizable: read",
+                        "not-linearizable Read",
                         LIN_KV.calls(KvTwists::cachedReads)),
                 Mutant.of(
                         "lin-kv",
                         "compare-and-set does not compare",
-                        "Not linearizable: cas",
+                        "not-linearizable Cas",
                         LIN_KV.calls(() -> KvTwists.casIsWrite(cas -> true))),
                 Mutant.of("lin-kv", "compares first and sets later", NO_ORDER, LIN_KV.calls(KvTwists::casInTwoSteps)),
                 Mutant.of("lin-kv", "asks again when no reply came", NO_ORDER, LIN_KV.calls(Twist.Call::sentAgain)),
                 Mutant.of(
                         "lin-kv",
                         "finds no key in its first read after a restart",
-                        "read answered with error 20",
+                        "not-linearizable Read 20",
                         LIN_KV.calls(KvTwists::firstReadFindsNothing)),
                 Mutant.of(
                         "lin-kv", "replies before it has written", NO_ORDER, LIN_KV.calls(KvTwists::writeIsDoneAtOnce)),

@@ -28,13 +28,13 @@ final class TotalsMutants {
     /** One in this many adds is handled incorrectly. */
     private static final int WRONG_EVERY = 20;
 
-    private static final String LOST = "\\(lost-add\\)|\\(stale-total\\)";
+    private static final String LOST = "^lost-add$|^stale-total$";
 
     private TotalsMutants() {}
 
     static List<Mutant> all() {
         return List.of(
-                Mutant.of("keyed-totals", "loses an add now and then", "\\(lost-add\\)", sometimes(value -> 0)),
+                Mutant.of("keyed-totals", "loses an add now and then", "^lost-add$", sometimes(value -> 0)),
                 Mutant.of("keyed-totals", "counts an add twice now and then", "doubled-add", sometimes(it -> 2 * it)),
                 Mutant.of("keyed-totals", "adds again when the outcome is unknown", "doubled-add", addedAgain()),
                 Mutant.of("keyed-totals", "acknowledges before it is committed", LOST, hasty()),
@@ -43,10 +43,10 @@ final class TotalsMutants {
                 Mutant.of(
                         "keyed-totals",
                         "reads its replica without asking whether it is up to date",
-                        "\\(stale-total\\)",
+                        "^stale-total$",
                         new Program<Msg, RaftEvent<Command<Msg>>>(Msg.class, Unasked::new)),
-                Mutant.of("keyed-totals", "shows one more than there is", "\\(invented-value\\)", oneMore()),
-                Mutant.of("keyed-totals", "tells what is unknown as failed", "\\(failed-add\\)", unknownIsFailed()));
+                Mutant.of("keyed-totals", "shows one more than there is", "^invented-value$", oneMore()),
+                Mutant.of("keyed-totals", "tells what is unknown as failed", "^failed-add$", unknownIsFailed()));
     }
 
     private static Program<?, ?> sometimes(LongUnaryOperator wrong) {

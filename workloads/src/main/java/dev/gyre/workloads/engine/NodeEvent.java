@@ -41,12 +41,13 @@ public sealed interface NodeEvent {
      * The end of a node, or of its output.
      *
      * @param how such as {@code exited with code 1}
+     * @param cause the {@linkplain RunFailure#cause cause} for a simulated node, or an empty string
      * @param stack the stack trace with which a simulated node ended, or an empty list
      */
-    record Ended(String node, String how, List<String> stack) implements NodeEvent {
+    record Ended(String node, String how, String cause, List<String> stack) implements NodeEvent {
         /** Creates the event without a stack trace. */
         public Ended(String node, String how) {
-            this(node, how, List.of());
+            this(node, how, "", List.of());
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.workloads.engine;
 
+import dev.gyre.workloads.engine.RunFailure.Kind;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.core.nemesis.ClusterActivity;
@@ -20,7 +21,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -37,8 +37,8 @@ public final class NodeLifecycle implements Operator.Target {
     private final ClientConnection.Factory clients;
     private final ClusterActivity activity;
     private final Agenda agenda;
-    /** Receives the node and the reason when the run must be aborted. */
-    private final BiConsumer<String, String> failures;
+    /** Receives the reason when the run must be aborted. */
+    private final Consumer<RunFailure> failures;
 
     private final Map<String, State> states = new TreeMap<>();
     /** How often each node was started. Replies to requests of an earlier start are ignored. */
@@ -73,7 +73,7 @@ public final class NodeLifecycle implements Operator.Target {
             SimulatedNetwork network,
             ClientConnection.Factory clients,
             Timeline timeline,
-            BiConsumer<String, String> failures) {
+            Consumer<RunFailure> failures) {
         this.nodes = nodes;
         this.host = host;
         this.network = network;
@@ -123,7 +123,7 @@ public final class NodeLifecycle implements Operator.Target {
     private boolean begin(String node) {
         starts.merge(node, 1, Integer::sum);
         var problem = host.start(node);
-        problem.ifPresent(text -> breakOff(node, "Node " + node + " could not be started: " + text));
+        problem.ifPresent(text -> abort(Kind.NOT_STARTED, node, "Node " + node + " could not be started: " + text));
         return problem.isEmpty();
     }
 
@@ -160,9 +160,7 @@ public final class NodeLifecycle implements Operator.Target {
                     check.check(reply.get());
                     next.run();
                 } catch (MalformedReply e) {
-                    breakOff(
-                            node,
-                            "Node " + node + " answered " + type + " with " + reply.get() + ", but " + e.problem());
+                    abort(Kind.WRONG_ANSWER, node, "Node " + node + " answered " + type + " with " + reply.get() + ", but " + e.problem());
                 }
             } else if (!hasEndedSince(node, start)) {
                 var seconds = BigDecimal.valueOf(initTimeoutNanos, 9)
@@ -170,7 +168,7 @@ public final class NodeLifecycle implements Operator.Target {
                         .toPlainString();
                 var output =
                         host.unfinishedOutput(node).map(text -> ". " + text).orElse("");
-                breakOff(node, "Node " + node + " did not answer " + type + " within " + seconds + " s" + output);
+                abort(Kind.NO_ANSWER, node, "Node " + node + " did not answer " + type + " within " + seconds + " s" + output);
             } else if (starts.getOrDefault(node, 0) == start) {
                 restartIsOver(node);
             }
@@ -244,7 +242,11 @@ public final class NodeLifecycle implements Operator.Target {
 
     @Override
     public void breakOff(String node, String sentence) {
-        failures.accept(node, sentence);
+        abort(Kind.UNSUPPORTED_FAULT, node, sentence);
+}
+
+private void abort(Kind kind, String node, String sentence) {
+failures.accept(new RunFailure(kind, node, sentence, Optional.empty(), host.logTail(node)));
     }
 
     @Override

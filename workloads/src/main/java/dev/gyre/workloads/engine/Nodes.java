@@ -1,5 +1,6 @@
 package dev.gyre.workloads.engine;
 
+import dev.gyre.workloads.engine.RunFailure.Kind;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.workloads.engine.NodeEvent.Line;
@@ -43,7 +44,7 @@ public final class Nodes {
         this.whenBroken = whenBroken;
         clients = new ClientConnection.Factory(network, timeline, problems);
         cluster = new NodeLifecycle(
-                ids, host, network, clients, timeline, (node, text) -> fail(node, text, Optional.empty()));
+                ids, host, network, clients, timeline, whenBroken);
     }
 
     ClientConnection.Factory clients() {
@@ -59,11 +60,10 @@ public final class Nodes {
     public void accept(NodeEvent event) {
         switch (event) {
             case NodeEvent.Sent sent -> sent(sent);
-            case NodeEvent.BadLine bad -> fail(bad.node(), bad.problem(), bad.line());
+            case NodeEvent.BadLine bad -> fail(Kind.INVALID_LINE, bad.node(), bad.problem(), bad.line());
             case NodeEvent.Ended ended when cluster.isDown(ended.node()) -> {}
-            case NodeEvent.Ended(var node, var how, var stack) ->
-                whenBroken.accept(new RunFailure(
-                        node, "Node " + node + " " + how + at(), Optional.empty(), host.logTail(node), stack));
+            case NodeEvent.Ended(var node, var how, var cause, var stack) ->
+                whenBroken.accept(new RunFailure(Kind.NODE_ENDED, cause, node, "Node " + node + " " + how + at(), Optional.empty(), host.logTail(node), stack));
         }
     }
 
@@ -79,20 +79,20 @@ public final class Nodes {
     }
 
     private void fail(NodeEvent.Sent sent, String problem) {
-        sent.line().ifPresentOrElse(line -> fail(sent.node(), problem, line), () -> {
+        sent.line().ifPresentOrElse(line -> fail(Kind.UNKNOWN_ADDRESS, sent.node(), problem, line), () -> {
             String sentence = "Message " + sent.letter() + " of node " + sent.node() + " " + problem + at();
-            fail(sent.node(), sentence, Optional.empty());
+            fail(Kind.UNKNOWN_ADDRESS, sent.node(), sentence, Optional.empty());
         });
     }
 
-    private void fail(String node, String problem, Line line) {
+    private void fail(Kind kind, String node, String problem, Line line) {
         String sentence = "Line " + line.number() + " of node " + node + "'s output " + problem + at();
-        fail(node, sentence, Optional.of(line));
+        fail(kind, node, sentence, Optional.of(line));
     }
 
-    private void fail(String node, String sentence, Optional<Line> line) {
+    private void fail(Kind kind, String node, String sentence, Optional<Line> line) {
         var shown = line.map(it -> new Line(it.number(), Phrases.abridged(it.text(), SHOWN_MAX)));
-        whenBroken.accept(new RunFailure(node, sentence, shown, host.logTail(node)));
+        whenBroken.accept(new RunFailure(kind, node, sentence, shown, host.logTail(node)));
     }
 
     private String at() {

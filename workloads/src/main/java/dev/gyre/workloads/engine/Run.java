@@ -54,7 +54,7 @@ public final class Run<I, O> {
     private Optional<FaultAndRequestSchedule> schedule = Optional.empty();
     private long workingFromNanos;
     private boolean hadMajority = true;
-    private Optional<String> stall = Optional.empty();
+    private Optional<RecoveryCheck.Violation> stall = Optional.empty();
     private @Nullable RunFailure failure;
 
     private record Phase(String name, long beganNanos, long limitNanos) {}
@@ -328,8 +328,8 @@ public final class Run<I, O> {
             } else if (unread.isEmpty()) {
                 probeAfterHealing();
             } else {
-                stalled("The cluster does not recover: " + String.join(", ", unread) + " did not serve the final reads"
-                        + " for " + Phrases.seconds(limitNanos, 0) + ", although all faults were healed.");
+                stalled(new RecoveryCheck.Violation(RecoveryCheck.NO_RECOVERY, "The cluster does not recover: " + String.join(", ", unread) + " did not serve the final reads"
+                        + " for " + Phrases.seconds(limitNanos, 0) + ", although all faults were healed."));
                 done();
             }
         });
@@ -375,8 +375,8 @@ public final class Run<I, O> {
         });
     }
 
-    private void stalled(String description) {
-        stall = Optional.of(description);
+    private void stalled(RecoveryCheck.Violation violation) {
+        stall = Optional.of(violation);
     }
 
     private boolean isRecoveryChecked() {

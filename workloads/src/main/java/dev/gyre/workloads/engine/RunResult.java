@@ -1,5 +1,6 @@
 package dev.gyre.workloads.engine;
 
+import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.history.Operation;
 import dev.gyre.workloads.spec.WorkloadSpec;
 import java.util.List;
@@ -28,7 +29,7 @@ public record RunResult<I, O>(
         Optional<RunFailure> failure,
         boolean hadMajority,
         List<String> workerNodes,
-        Optional<String> stall,
+        Optional<RecoveryCheck.Violation> stall,
         FaultCounts faults) {
     /** Creates a result that has only a history, and does not say which nodes received its operations. */
     public RunResult(

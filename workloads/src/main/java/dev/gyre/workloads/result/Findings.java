@@ -31,9 +31,9 @@ final class Findings {
     }
 
     /** Adds nodes that did not serve again at the end of the run. */
-    void addStall(String description) {
-        violations.add(description);
-        if (description.startsWith(RecoveryCheck.FALSELY_READY)) {
+    void addStall(RecoveryCheck.Violation stall) {
+        violations.add(stall.description());
+        if (stall.kind().equals(RecoveryCheck.FALSELY_READY)) {
             return;
         }
         violations.add(

@@ -1,5 +1,6 @@
 package dev.gyre.workloads.result;
 
+import dev.gyre.core.harness.RecoveryCheck;
 import static dev.gyre.workloads.result.RequestOutcomeCounts.REMOVE_MEMBER;
 
 import dev.gyre.core.checker.CheckResult;
@@ -142,7 +143,9 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
             }
             if (stored.get(RECOVERY) instanceof Map<?, ?> recovery
                     && recovery.get("sentence") instanceof String stall) {
-                findings.addStall(stall);
+                // Releases before 0.4.0 stored no kind.
+var kind = recovery.get("kind") instanceof String given ? given : RecoveryCheck.NO_RECOVERY;
+findings.addStall(new RecoveryCheck.Violation(kind, stall));
             }
             if (stored.get(NEVER_INJECTED) instanceof List<?> faults) {
                 findings.addNeverInjected(faults.stream().map(String::valueOf).toList());
@@ -176,15 +179,16 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
         return new Results(check.validity(), List.of(check.sentence()), map);
     }
 
-    private static SequencedMap<String, Object> stalled(String description) {
+    private static SequencedMap<String, Object> stalled(RecoveryCheck.Violation stall) {
         var map = figures();
         map.put("valid?", false);
-        map.put("sentence", description);
+        map.put("kind", stall.kind());
+map.put("sentence", stall.description());
         return map;
     }
 
     private static CheckResult brokeOff() {
-        return new CheckResult(Validity.UNKNOWN, "The run was aborted, so its history was not checked.", figures());
+        return CheckResult.unknown("nothing-observed", "The run was aborted, so its history was not checked.", figures());
     }
 
     private static List<String> sentences(RunFailure failure) {
@@ -270,7 +274,9 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
     private static SequencedMap<String, Object> failure(RunFailure failure) {
         var map = figures();
         map.put("valid?", false);
-        if (!failure.node().isEmpty()) {
+        map.put("kind", failure.kind().label());
+if (!failure.cause().isEmpty()) { map.put("cause", failure.cause()); }
+if (!failure.node().isEmpty()) {
             map.put("node", failure.node());
         }
         map.put("sentence", failure.sentence());

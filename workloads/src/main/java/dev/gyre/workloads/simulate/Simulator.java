@@ -112,13 +112,13 @@ public final class Simulator {
         run.start();
         try {
             while (!run.isDone() && timeline.runNext(Long.MAX_VALUE)) {
-                budget.exceeded().ifPresent(description -> run.abort(livelock(description)));
+                budget.overrun().ifPresent(overrun -> run.abort(livelock(overrun)));
             }
         } catch (IllegalStateException e) {
             if (!isFromNetwork(e)) {
                 throw e;
             }
-            run.abort(RunFailure.ofCluster("A node modified a message: " + e.getMessage(), List.of()));
+            run.abort(RunFailure.ofCluster(RunFailure.Kind.MODIFIED_MESSAGE, "A node modified a message: " + e.getMessage(), List.of()));
         }
     }
 
@@ -128,11 +128,9 @@ public final class Simulator {
         return stack.length > 0 && stack[0].getClassName().equals(SimulatedNetwork.class.getName());
     }
 
-    /** Splits the description of a livelock into its first sentence and the evidence. */
-    private static RunFailure livelock(String description) {
-        var parts = description.split("\\. ", 2);
-        var evidence = new ArrayList<>(parts[1].lines().toList());
+    private static RunFailure livelock(StepBudget.Overrun overrun) {
+        var evidence = new ArrayList<>(overrun.evidence().lines().toList());
         evidence.add("If the nodes do need this many steps, raise --step-budget");
-        return RunFailure.ofCluster("The nodes are in a " + parts[0], evidence);
+        return RunFailure.ofCluster(RunFailure.Kind.LIVELOCK, "The nodes are in a livelock: " + overrun.summary(), evidence);
     }
 }

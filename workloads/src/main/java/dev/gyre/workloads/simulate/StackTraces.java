@@ -27,13 +27,13 @@ final class StackTraces {
         var heading = String.join("\nCaused by: ", causes);
         boolean addsNothing = frames.isEmpty() && causes.size() == 1;
         return new NodeEvent.Ended(
-                node, "threw " + causes.getFirst() + place(frames), addsNothing ? List.of() : lines(heading, frames));
+                node, "threw " + causes.getFirst() + place(frames), failure.getClass().getName() + place(frames), addsNothing ? List.of() : lines(heading, frames));
     }
 
     /** Returns the event for a node that called {@link System#exit}. */
     static NodeEvent.Ended exited(ExitGuard.Exit exit) {
         return new NodeEvent.Ended(
-                exit.node(), "called System.exit" + place(exit.stack()), lines("System.exit", exit.stack()));
+                exit.node(), "called System.exit" + place(exit.stack()), "System.exit" + place(exit.stack()), lines("System.exit", exit.stack()));
     }
 
     /** Returns the innermost place, such as {@code " at Echo.java:17"}, or an empty string. */

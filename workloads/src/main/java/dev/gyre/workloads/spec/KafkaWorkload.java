@@ -176,7 +176,7 @@ final class KafkaWorkload implements WorkloadSpec<KafkaAction, AnsweredKafkaRequ
         var commits = CommittedOffsetChecker.check(
                 KafkaCommits.of(history), FinalMark.byIndex(history, KafkaAction::isFinal));
         var details = new LinkedHashMap<>(messages.details());
-        details.putAll(commits.details());
+        commits.details().forEach(details::putIfAbsent); // keeps the kind of a violation in the messages
         var stalled = KafkaStalledPolls.find(history);
         stalled.ifPresent(sentence -> details.put("stalled-poll", sentence));
         if (messages.validity() == Validity.INVALID || (stalled.isEmpty() && commits.validity() == Validity.VALID)) {
@@ -185,7 +185,7 @@ final class KafkaWorkload implements WorkloadSpec<KafkaAction, AnsweredKafkaRequ
         String note = messages.validity() == Validity.VALID
                 ? " Maelstrom does not check this, and would accept the history."
                 : " Maelstrom does not check this.";
-        return new CheckResult(Validity.INVALID, stalled.orElse(commits.sentence()) + note, details);
+        return CheckResult.invalid(stalled.isPresent() ? "stalled-poll" : commits.kind().orElseThrow(), stalled.orElse(commits.sentence()) + note, details);
     }
 
     /** Converts an operation for the checker, adding to a successful poll the offsets from which it read. */

@@ -1,5 +1,6 @@
 package dev.gyre.workloads.engine;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -128,8 +129,8 @@ class LinKvRunTest {
         });
 
         assertThat(judged.workload("valid?")).isEqualTo("true");
-        assertThat(judged.results().sentences())
-                .contains("No cas operation succeeded.", "No write operation succeeded.");
+        assertThat(judged.results().validity()).isEqualTo(Validity.INVALID);
+assertThat(judged.results().map().get("stats")).extracting("never-served", LIST).contains("cas", "write");
     }
 
     @ParameterizedTest

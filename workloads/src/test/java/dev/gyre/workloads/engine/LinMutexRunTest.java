@@ -77,15 +77,15 @@ class LinMutexRunTest {
 
     @ParameterizedTest
     @CsvSource({
-        "GIVEN_TWICE, acquire by",
-        "ANYBODY_RELEASES, release by",
-        "FREED_BY_A_REFUSED_ACQUIRE, acquire by",
+        "GIVEN_TWICE, Acquire",
+        "ANYBODY_RELEASES, Release",
+        "FREED_BY_A_REFUSED_ACQUIRE, Acquire",
     })
     void wrongLockIsCaughtAndTheOperationNamed(Fault fault, String operation) {
         var judged = new WorkloadRun("lin-mutex").load(5, 30, 30).run(new Lock(fault));
 
         assertThat(judged.results().validity()).isEqualTo(Validity.INVALID);
-        assertThat(judged.sentence()).contains(operation);
+        assertThat(judged.workload("operation-type")).contains(operation);
     }
 
     @Test

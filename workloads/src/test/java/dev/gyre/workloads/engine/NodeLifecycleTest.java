@@ -32,7 +32,7 @@ class NodeLifecycleTest implements ClusterHost, SimulatedNetwork.Observer {
             network,
             new ClientConnection.Factory(network, timeline, new Problems(line -> {})),
             timeline,
-            (node, sentence) -> seen.add(sentence));
+            failure -> seen.add(failure.node() + " " + failure.kind()));
 
     @Override
     public void dropped(long number, Letter letter, String reason) {
@@ -105,9 +105,9 @@ class NodeLifecycleTest implements ClusterHost, SimulatedNetwork.Observer {
         timeline.advanceTo(NodeLifecycle.INIT_TIMEOUT_NANOS / 2);
         cluster.restart("n0");
         timeline.advanceTo(NodeLifecycle.INIT_TIMEOUT_NANOS + 1);
-        assertThat(seen).noneMatch(line -> line.contains("did not answer"));
+        assertThat(seen).doesNotContain("n0 NO_ANSWER");
         timeline.advanceTo(2 * NodeLifecycle.INIT_TIMEOUT_NANOS);
-        assertThat(seen).contains("Node n0 did not answer init within 10 s");
+        assertThat(seen).contains("n0 NO_ANSWER");
     }
 
     @Test
@@ -142,9 +142,9 @@ class NodeLifecycleTest implements ClusterHost, SimulatedNetwork.Observer {
         cluster.initTimeout(Duration.ofSeconds(60));
         cluster.start(() -> {});
         timeline.advanceTo(Duration.ofSeconds(59).toNanos());
-        assertThat(seen).noneMatch(line -> line.contains("did not answer"));
+        assertThat(seen).doesNotContain("n0 NO_ANSWER");
         timeline.advanceTo(Duration.ofSeconds(61).toNanos());
-        assertThat(seen).contains("Node n0 did not answer init within 60 s");
+        assertThat(seen).contains("n0 NO_ANSWER");
     }
 
     @Test

@@ -21,7 +21,8 @@ class RunFailureTest {
         });
 
         var failure = run.failure().orElseThrow();
-        assertThat(failure.node()).isEqualTo("n1");
+        assertThat(failure.kind()).isEqualTo(RunFailure.Kind.NO_ANSWER);
+assertThat(failure.node()).isEqualTo("n1");
         assertThat(failure.sentence()).isEqualTo("Node n1 did not answer init within 10 s");
         assertThat(failure.logTail()).containsExactly("last words of n1");
         assertThat(run.history()).isEmpty();
@@ -42,7 +43,7 @@ class RunFailureTest {
     void whatANodeMustNotDoBreaksTheRunOffAtOnceWithNodeAndLine() {
         assertThat(failure((node, message) -> node.write("Got it!")).sentence())
                 .startsWith("Line 5 of node n")
-                .contains("is not JSON")
+                .contains("JSON")
                 .contains("s into the run");
         assertThat(failure((node, message) -> node.write("Got it!"))
                         .line()

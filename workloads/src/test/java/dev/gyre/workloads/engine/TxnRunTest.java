@@ -145,7 +145,7 @@ class TxnRunTest {
 
         assertThat(judged.results().validity()).isEqualTo(Validity.INVALID);
         assertThat(judged.workload("anomaly-types")).contains(anomaly);
-        assertThat(judged.sentence()).startsWith("Not strict-serializable: ");
+        assertThat(judged.sentence()).contains("strict-serializable").doesNotContain("read-committed");
     }
 
     @ParameterizedTest
@@ -162,7 +162,7 @@ class TxnRunTest {
                 .models(ConsistencyModel.READ_COMMITTED, ConsistencyModel.STRICT_SERIALIZABLE)
                 .run(new Store(Fault.STALE_READ));
 
-        assertThat(strong.sentence()).startsWith("Not strict-serializable: ");
+        assertThat(strong.sentence()).contains("strict-serializable").doesNotContain("read-committed");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.gyre.workloads.spec;
 
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.ErrorCode;
@@ -177,10 +178,7 @@ class SimulatedWorkloadsTest {
                         .validity())
                 .isEqualTo(Validity.VALID);
         assertThat(run("lin-kv", new Program<Cell, Void>(Cell.class, node -> new Cells(true)))
-                        .sentences())
-                .first()
-                .asString()
-                .startsWith("Key 0: Not linearizable");
+                        .map().get("workload")).hasFieldOrPropertyWithValue("kind", "not-linearizable").extracting("failures", LIST).startsWith("0");
     }
 
     @Test
