@@ -136,13 +136,22 @@ final class HostedGroup<E> {
         return when(() -> true)
                 .then(returned -> GracefulShutdown.start(resources.loop(), List.of(group), true))
                 .then(finished -> {
-                    disconnect.run();
-                    resources.foundingTerm().stoppedIn(group.leadership().term());
-                    resources.firstElections().decided(group.name());
-                    group.stop();
+                    // The group's files may be deleted next, whatever the outcome of this promise.
+                    resources.loop().runVital(() -> {
+                        disconnect.run();
+                        resources.foundingTerm().stoppedIn(group.leadership().term());
+                        resources.firstElections().decided(group.name());
+                        group.stop();
+                    });
                     return when(() -> group.isDrained() && log.isIdle());
                 })
-                .then(idle -> log.close())
+                .then(idle -> {
+                    try {
+                        return log.close();
+                    } catch (RuntimeException e) {
+                        throw resources.loop().fatalIfUnexpected(e);
+                    }
+                })
                 .then(closed -> {
                     resources.node().peers().publish(group.name(), List.of(), Map.of());
                     return when(log::isIdle);

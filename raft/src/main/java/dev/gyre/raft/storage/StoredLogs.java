@@ -88,7 +88,7 @@ public final class StoredLogs {
                     });
             var done = checked(what, files.sync());
             for (var step : steps) {
-                done = done.then(previous -> checked(what, step.get()));
+                done = Syncs.then(done, () -> checked(what, step.get()));
             }
             return done.map(synced -> true);
         });

@@ -210,7 +210,7 @@ public final class ReplicaNode {
             return Promises.ok(false);
         }
         admin().remove(name);
-        return groups().stop(name).then(stopped -> member.stop()).map(closed -> {
+        return Promises.andThen(groups().stop(name), stopped -> member.stop()).map(closed -> {
             stopping.remove(name);
             members.remove(name);
             return true;

@@ -113,7 +113,10 @@ public final class StateRestorer {
         Predicate<Section> unkeyed = section -> section.group() == Section.NO_GROUP;
         Predicate<Section> needed = section -> restored.needs(section, started.assignment(), workerId);
         var located = locate(stored);
-        Runnable finish = () -> located.whenDone(all -> onDone.accept(restored));
+        Runnable finish = () -> located.whenDone(all -> {
+            all.orThrow();
+            onDone.accept(restored);
+        });
         var groups = wanted.and(unkeyed.negate()).and(needed);
         readAll(
                 stored,
