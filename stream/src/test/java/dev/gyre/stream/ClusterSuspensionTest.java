@@ -167,14 +167,24 @@ class ClusterSuspensionTest {
                     suspend(cluster);
                 })
                 .then(cluster -> {
-                    assertThat(answers.removeFirst().answer())
-                            .isInstanceOf(Answer.Done.class)
-                            .asString()
-                            .contains(slow);
+                    assertFailed(JobProblem.LAST_OUTPUT_UNCONFIRMED, slow);
                     isHanging = false;
                     cluster.send(asked, new JobControl.ResumeJob());
                 })
                 .after(SECOND, this::suspend)
+                .after(SECOND, cluster -> assertConfirmed())
+                .play();
+    }
+
+    @Test
+    void workerConfirmsAfterARestartWhatItHadCommittedBefore() {
+        isHanging = false;
+        suspending()
+                .after(SECOND, cluster -> {
+                    assertConfirmed();
+                    cluster.restart(slow, job);
+                })
+                .then(this::suspend)
                 .after(SECOND, cluster -> assertConfirmed())
                 .play();
     }

@@ -103,8 +103,8 @@ public interface JobHandle {
      * although the job is suspended, if a sink fails or takes a minute, or if a worker ends before it has confirmed its
      * commit. Resuming the job commits what is missing.
      *
-     * <p>A request to a job that is already suspended also waits for the sinks, and reports their failure, but accepts
-     * workers that have ended since. The {@linkplain Answer.Done#detail detail} names these, and any nodes of a release
+     * <p>A request to a job that is already suspended is answered in the same way, so it needs the nodes of those
+     * workers to be running. The {@linkplain Answer.Done#detail detail} of the answer names any nodes of a release
      * before 0.4.0, which cannot confirm their commit. A request to such a node does not wait at all.
      *
      * <p>The job stays suspended until {@link #resume} is called. A durable job stays suspended even if its processes

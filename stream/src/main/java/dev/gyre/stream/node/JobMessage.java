@@ -137,7 +137,7 @@ public sealed interface JobMessage {
             PENDING,
             /** The sinks have finished, or one has failed. */
             ENDED,
-            /** The worker was closed before its sinks had finished, or its process has restarted. */
+            /** The worker or its process ended before the sinks were known to have finished. */
             UNKNOWN
         }
 

@@ -427,11 +427,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
 
     /** Delays the answer to a suspension until the sinks have committed the output of its snapshot. */
     private Promise<Answered> afterLastCommit(Promise<Answered> logged) {
-        var before = suspendedAt();
         return logged.then(outcome -> {
-            var now = suspendedAt();
-            if (now.isPresent() && outcome instanceof Outcome.Ok<Answered>(Answered(Answer.Done done, var problem))) {
-                return new SuspensionWait(node, state, deployment.nodes(), now.equals(before)).confirm(done);
+            if (suspendedAt().isPresent() && outcome instanceof Outcome.Ok<Answered>(Answered(Answer.Done done, var problem))) {
+                return new SuspensionWait(node, state, deployment.nodes()).confirm(done);
             }
             return Promise.of(outcome);
         });

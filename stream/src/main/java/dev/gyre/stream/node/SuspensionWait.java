@@ -26,9 +26,8 @@ import java.util.TreeSet;
  * <p>The node that has accepted the request asks each worker of the snapshot itself. Neither the leader nor the log is
  * involved, so an election does not disturb the wait, and nodes of earlier releases meet no new entry.
  *
- * <p>A worker knows the result only while its process runs. One that is lost or has restarted therefore fails the
- * request, unless the job was suspended before: its nodes may have been restarted on purpose since. Such workers, and
- * those of a release before 0.4.0, which do not understand the question, are named in the answer.
+ * <p>A worker that is lost, or has restarted without a {@link CommitReceipt}, fails the request. Workers of a release
+ * before 0.4.0, which do not understand the question, are only named in the answer.
  */
 final class SuspensionWait {
     /** How long the sinks are given. They keep trying afterwards. */
@@ -46,7 +45,6 @@ final class SuspensionWait {
     private final ControlState state;
     private final List<String> nodes;
     private final CommittedSnapshot snapshot;
-    private final boolean wasSuspended;
     private final long begunNanos;
     private final TreeSet<String> unconfirmed = new TreeSet<>();
 
@@ -54,14 +52,12 @@ final class SuspensionWait {
      * Creates the wait for a job that is suspended at its last snapshot.
      *
      * @param nodes the nodes in the order of their worker numbers
-     * @param wasSuspended whether it already was when the request arrived
      */
-    SuspensionWait(NodeContext<JobMessage, Signal> node, ControlState state, List<String> nodes, boolean wasSuspended) {
+    SuspensionWait(NodeContext<JobMessage, Signal> node, ControlState state, List<String> nodes) {
         this.node = node;
         this.state = state;
         this.nodes = nodes;
         this.snapshot = state.lastCommitted().orElseThrow();
-        this.wasSuspended = wasSuspended;
         this.begunNanos = node.nowNanos();
     }
 
@@ -96,14 +92,15 @@ final class SuspensionWait {
                     case PENDING -> askLater(worker, pause);
                     case ENDED ->
                         result(failure.map(why -> OperatorProblem.SINK_COMMIT_FAILED.problem(NOT_COMMITTED + why)));
-                    case UNKNOWN -> unknownAt(name, wasSuspended);
+                    case UNKNOWN -> unknownAt(name);
                 };
             }
             if (outcome instanceof Outcome.Failed<JobMessage>(var error) && isNotUnderstood(error.code())) {
-                return unknownAt(name, true);
+                unconfirmed.add(name);
+                return result(Optional.empty());
             }
             // A sink that blocks its node also gets its worker declared lost.
-            return state.isAlive(worker) ? askLater(worker, pause) : unknownAt(name, wasSuspended);
+            return state.isAlive(worker) ? askLater(worker, pause) : unknownAt(name);
         });
     }
 
@@ -123,13 +120,9 @@ final class SuspensionWait {
         return later;
     }
 
-    private Promise<Optional<Problem>> unknownAt(String name, boolean isTolerated) {
-        unconfirmed.add(name);
-        if (isTolerated) {
-            return result(Optional.empty());
-        }
+    private static Promise<Optional<Problem>> unknownAt(String name) {
         return result(Optional.of(JobProblem.LAST_OUTPUT_UNCONFIRMED.problem("the job is suspended, but the worker at "
-                + name + " ended before it confirmed its last output. Resume the job to commit that output")));
+                + name + " has ended, and cannot confirm its last output. Resume the job to commit that output")));
     }
 
     private static Promise<Optional<Problem>> result(Optional<Problem> problem) {

@@ -548,6 +548,15 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
         drainFailure = failure.map(cause ->
                         PermanentFailure.in(cause).map(Throwable::getMessage).orElseGet(cause::toString))
                 .map(ReportSender::shortened);
+        if (failure.isEmpty() && state.phase() == JobPhase.SUSPENDED) {
+            receipt(drainedSnapshot).ifPresent(CommitReceipt::store);
+        }
+    }
+
+    private Optional<CommitReceipt> receipt(long snapshot) {
+        return state.cluster()
+                .filter(cluster -> settings.isDurable())
+                .map(cluster -> new CommitReceipt(node.storage(), cluster.id(), snapshot));
     }
 
     private long lastSnapshot() {
@@ -559,7 +568,11 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
         if (drainedSnapshot == snapshot) {
             return new JobLastCommitOk(Progress.ENDED, drainFailure);
         }
-        boolean isPending = draining != null || (worker != null && lastSnapshot() < snapshot);
+        if (receipt(snapshot).filter(CommitReceipt::exists).isPresent()) {
+            return JobLastCommitOk.of(Progress.ENDED);
+        }
+        // A node that has just restarted finds its receipt only when it has caught up with the log.
+        boolean isPending = draining != null || lastSnapshot() < snapshot;
         return JobLastCommitOk.of(isPending ? Progress.PENDING : Progress.UNKNOWN);
     }
 
