@@ -1,6 +1,7 @@
 package dev.gyre.flink;
 
 import dev.gyre.stream.api.OperatorFailure;
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.hosted.HostedSourceStage;
 import java.io.Serial;
@@ -42,7 +43,7 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
     private final Source<?> source;
     private final boolean hasArrivalTime;
     private final SplitEnumeratorContext<PartitionSplit> context;
-    /** Confined to the thread that lists. */
+    /** Confined to the thread that lists, and after a bounded source's only listing to the enumerator's thread. */
     private final WarningLog warnings;
     /** All partitions that are, were or will be assigned to a reader. */
     private final TreeSet<String> known = new TreeSet<>();
@@ -221,8 +222,30 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
                 free.remove(split.name());
             }
         }
+        if (served.isEmpty() && source.listedEvery().isEmpty()) {
+            warnOfEnded();
+        }
         for (int reader = 0; reader < readers; reader++) {
             serve(reader);
+        }
+    }
+
+    /**
+     * Reports the partitions that had ended before a restart. They are not reopened, because a restart continues the
+     * same run: event time has moved on without them, and Flink has dropped the positions of finished readers.
+     */
+    private void warnOfEnded() {
+        var ended = new TreeSet<>(listed);
+        ended.removeIf(partition -> !source.selectsPartition(partition));
+        waiting.values().stream()
+                .flatMap(splits -> splits.values().stream())
+                .filter(split -> !split.isFinished())
+                .forEach(split -> ended.remove(split.name()));
+        if (!ended.isEmpty()) {
+            var problem = OperatorProblem.PARTITIONS_ALREADY_ENDED.problem(ended.size() + " of its partitions, such as \""
+                    + ended.first() + "\", had ended before this restart, so anything added to them is not read."
+                    + " Use an unbounded source for input that grows");
+            warnings.update(WarningLog.ofSource(name, List.of(problem)), System.nanoTime());
         }
     }
 

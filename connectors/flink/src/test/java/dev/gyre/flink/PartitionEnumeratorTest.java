@@ -163,6 +163,22 @@ class PartitionEnumeratorTest {
         comes(enumerator, 1);
 
         assertThat(all()).containsExactly("a", "c");
+        assertThat(warnings).singleElement().asString().contains(OperatorProblem.PARTITIONS_ALREADY_ENDED.id());
+    }
+
+    @Test
+    void restartWarnsOnlyOfPartitionsThatHaveEnded() {
+        var enumerator = started(PartitionEnumeratorState.NONE);
+        comes(enumerator, 0, A_AT_7);
+        comes(enumerator, 1);
+        assertThat(warnings).isEmpty();
+
+        readers.clear();
+        var restored = started(PartitionEnumeratorState.NONE);
+        comes(restored, 0, A_AT_7);
+        comes(restored, 1, new PartitionSplit("c", Optional.of(9L), true));
+
+        assertThat(warnings).singleElement().asString().contains("\"c\"");
     }
 
     private List<PartitionSplit> splits() {

@@ -22,6 +22,9 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TimeoutException;
@@ -36,6 +39,9 @@ final class Brokers implements AutoCloseable {
 
     /** How much longer than its own timeout a request may take before the client itself is considered broken. */
     private static final int TIMEOUT_FACTOR = 3;
+
+    /** Kafka's default of {@code delete.retention.ms}. */
+    private static final Duration DEFAULT_TOMBSTONE_RETENTION = Duration.ofDays(1);
 
     private final Admin admin;
     private final Duration timeout;
@@ -100,6 +106,31 @@ final class Brokers implements AutoCloseable {
             }
         }
         return offsets;
+    }
+
+    /**
+     * Returns how long a topic keeps tombstones, unless it is not compacted. A topic whose settings the brokers do not
+     * reveal counts as compacted, with the default retention.
+     */
+    Optional<Duration> tombstoneRetention(String topic) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        var settings = new HashMap<String, String>();
+        try {
+            for (var config : await(admin.describeConfigs(List.of(resource)).all()).values()) {
+                config.entries().forEach(entry -> settings.put(entry.name(), entry.value()));
+            }
+        } catch (ApiException e) {
+            if (KafkaErrors.isTransient(e)) {
+                throw e;
+            }
+            log.debug("the settings of topic {} cannot be read", topic, e);
+        }
+        var policy = settings.get(TopicConfig.CLEANUP_POLICY_CONFIG);
+        if (policy != null && !policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
+            return Optional.empty();
+        }
+        var millis = settings.get(TopicConfig.DELETE_RETENTION_MS_CONFIG);
+        return Optional.of(millis == null ? DEFAULT_TOMBSTONE_RETENTION : Duration.ofMillis(Long.parseLong(millis)));
     }
 
     /** Returns the offsets that a group has committed, without waiting for open transactions. */

@@ -56,10 +56,22 @@ final class FetchCursor {
             count--;
         }
         surplus = count == records.size() ? records : records.subList(0, count);
+        long gap = firstOffsetNotIn(surplus, fetchedOffset);
         fetchedOffset = Math.min(next, origin.end());
+        if (gap < fetchedOffset) {
+            feed.tombstones().skipped(gap);
+        }
         if (count == 0 && fetchedOffset > queued.offset()) {
             add(List.of(), fetchedOffset, 0);
         }
+    }
+
+    private static long firstOffsetNotIn(List<ConsumerRecord<byte[], byte[]>> records, long from) {
+        int count = 0;
+        while (count < records.size() && records.get(count).offset() == from + count) {
+            count++;
+        }
+        return from + count;
     }
 
     /** Queues as much of the surplus as there is room for, and returns whether that was all. */

@@ -114,7 +114,7 @@ public final class KafkaSource<T> implements Source<T> {
      *     is {@linkplain #properties(Map) configured}, and closed with the partition
      */
     public <V> KafkaSource<V> values(Supplier<? extends Deserializer<V>> deserializers) {
-        return new KafkaSource<V>(settings, serdes -> {
+        return new KafkaSource<V>(settings.withTombstones(false), serdes -> {
             Deserializer<V> deserializer = serdes.deserializer(deserializers, false);
             Function<ConsumerRecord<byte[], byte[]>, @Nullable V> function =
                     record -> read(deserializer, record.topic(), record.headers(), record.value());
@@ -130,7 +130,7 @@ public final class KafkaSource<T> implements Source<T> {
      */
     public <U> KafkaSource<U> records(
             Function<? super ConsumerRecord<byte[], byte[]>, ? extends @Nullable U> function) {
-        return new KafkaSource<U>(settings, serdes -> function);
+        return new KafkaSource<U>(settings.withTombstones(true), serdes -> function);
     }
 
     /**
@@ -153,7 +153,7 @@ public final class KafkaSource<T> implements Source<T> {
             Supplier<? extends Deserializer<K>> keys,
             Supplier<? extends Deserializer<V>> values,
             Function<? super ConsumerRecord<K, V>, ? extends @Nullable U> function) {
-        return new KafkaSource<U>(settings, serdes -> {
+        return new KafkaSource<U>(settings.withTombstones(true), serdes -> {
             Deserializer<K> key = serdes.deserializer(keys, true);
             Deserializer<V> value = serdes.deserializer(values, false);
             return record -> function.apply(decoded(

@@ -20,6 +20,7 @@ final class PartitionFeed {
     private final TopicPartition partition;
     private final ReadRequest request;
     private final ReadAhead.Queue<FetchedBatch> queue;
+    private final TombstoneWatch tombstones;
 
     private volatile Position.@Nullable At origin;
     private volatile long outOfRange = -1;
@@ -33,6 +34,7 @@ final class PartitionFeed {
         this.partition = partition;
         this.request = request;
         this.queue = queue;
+        this.tombstones = new TombstoneWatch(partition, request.position());
     }
 
     TopicPartition partition() {
@@ -45,6 +47,10 @@ final class PartitionFeed {
 
     ReadAhead.Queue<FetchedBatch> queue() {
         return queue;
+    }
+
+    TombstoneWatch tombstones() {
+        return tombstones;
     }
 
     /** Returns where the consumer last had to start, or null while that is unresolved. Each start is a new object. */

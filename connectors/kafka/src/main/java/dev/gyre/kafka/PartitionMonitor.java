@@ -4,6 +4,7 @@ import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.connector.BackgroundThread;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -98,12 +99,36 @@ final class PartitionMonitor implements BackgroundThread.Task {
                 }
             }
         }
+        if (settings.seesTombstones()) {
+            online.stream()
+                    .map(Online::feed)
+                    .filter(feed -> feed.tombstones().needsHorizon())
+                    .collect(Collectors.groupingBy(feed -> feed.partition().topic()))
+                    .forEach((topic, some) -> findHorizons(finder, brokers.tombstoneRetention(topic), some));
+        }
         resolve(finder, unresolved, latest(finder, unresolved, topics.values()));
         // The high watermark includes open transactions: a partition that waits for one has not caught up.
         var ends = brokers.offsets(
                 online.stream().map(Online::partition).toList(), OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
         for (var one : online) {
             Optional.ofNullable(ends.get(one.partition())).ifPresent(one.feed()::answered);
+        }
+    }
+
+    /** Updates the {@link TombstoneWatch} of each of a topic's partitions whose leader answers. */
+    private static void findHorizons(OffsetFinder finder, Optional<Duration> retention, List<PartitionFeed> feeds) {
+        var exposed = new HashMap<TopicPartition, TombstoneWatch>();
+        for (var feed : feeds) {
+            if (retention.filter(feed.tombstones()::isExposed).isPresent()) {
+                exposed.put(feed.partition(), feed.tombstones());
+            } else {
+                feed.tombstones().setHorizon(0);
+            }
+        }
+        if (!exposed.isEmpty()) {
+            long millis = Math.max(0, System.currentTimeMillis() - retention.orElseThrow().toMillis());
+            var horizons = finder.find(new Place.Time(Instant.ofEpochMilli(millis)), List.copyOf(exposed.keySet()));
+            exposed.forEach((partition, watch) -> Optional.ofNullable(horizons.get(partition)).ifPresent(watch::setHorizon));
         }
     }
 

@@ -13,6 +13,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param end where to stop; empty for an unbounded source
  * @param ifGone where to continue if a position is unusable; if empty, that is an error
+ * @param seesTombstones whether records without a value reach the job
  */
 record SourceSettings(
         ClientProperties properties,
@@ -21,7 +22,8 @@ record SourceSettings(
         Optional<Place> end,
         Optional<Place> ifGone,
         Duration listedEvery,
-        long readAheadBytes) {
+        long readAheadBytes,
+        boolean seesTombstones) {
 
     static SourceSettings of(String servers, Topics topics) {
         return new SourceSettings(
@@ -31,31 +33,36 @@ record SourceSettings(
                 Optional.empty(),
                 Optional.empty(),
                 Duration.ofSeconds(30),
-                ReadAhead.defaultBytes());
+                ReadAhead.defaultBytes(),
+                false);
     }
 
     SourceSettings withProperties(ClientProperties changed) {
-        return new SourceSettings(changed, topics, start, end, ifGone, listedEvery, readAheadBytes);
+        return new SourceSettings(changed, topics, start, end, ifGone, listedEvery, readAheadBytes, seesTombstones);
     }
 
     SourceSettings withStart(Place place) {
-        return new SourceSettings(properties, topics, place, end, ifGone, listedEvery, readAheadBytes);
+        return new SourceSettings(properties, topics, place, end, ifGone, listedEvery, readAheadBytes, seesTombstones);
     }
 
     SourceSettings withEnd(Place place) {
-        return new SourceSettings(properties, topics, start, Optional.of(place), ifGone, listedEvery, readAheadBytes);
+        return new SourceSettings(properties, topics, start, Optional.of(place), ifGone, listedEvery, readAheadBytes, seesTombstones);
     }
 
     SourceSettings withIfGone(Place place) {
-        return new SourceSettings(properties, topics, start, end, Optional.of(place), listedEvery, readAheadBytes);
+        return new SourceSettings(properties, topics, start, end, Optional.of(place), listedEvery, readAheadBytes, seesTombstones);
     }
 
     SourceSettings withListedEvery(Duration interval) {
-        return new SourceSettings(properties, topics, start, end, ifGone, interval, readAheadBytes);
+        return new SourceSettings(properties, topics, start, end, ifGone, interval, readAheadBytes, seesTombstones);
     }
 
     SourceSettings withReadAhead(long bytes) {
-        return new SourceSettings(properties, topics, start, end, ifGone, listedEvery, bytes);
+        return new SourceSettings(properties, topics, start, end, ifGone, listedEvery, bytes, seesTombstones);
+    }
+
+    SourceSettings withTombstones(boolean areSeen) {
+        return new SourceSettings(properties, topics, start, end, ifGone, listedEvery, readAheadBytes, areSeen);
     }
 
     /** Returns whether the start or the end depends on the end offsets at the time when the job starts. */

@@ -214,6 +214,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
         }
         outage.ifPresent(all::add);
         feed.warning().ifPresent(all::add);
+        feed.tombstones().finding().ifPresent(all::add);
         fetcher.commitWarning().ifPresent(all::add);
         return all;
     }

@@ -3,11 +3,15 @@ package dev.gyre.kafka;
 import static dev.gyre.kafka.TestTopic.numbered;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
 
+import dev.gyre.core.Problem;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.OperatorProblem;
+import dev.gyre.stream.api.Output;
+import dev.gyre.stream.api.ReadStatus;
 import dev.gyre.stream.testing.SourceKit;
 import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
@@ -19,6 +23,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
@@ -276,6 +281,76 @@ class KafkaPositionsTest {
                 job.running().awaitComplete();
                 job.awaitExactly("transactional", "plain");
             }
+        }
+    }
+
+    @Test
+    void tombstoneThatExpiresWhileTheJobIsStoppedIsReported() throws InterruptedException {
+        var topic = TestTopic.create(
+                "expiring",
+                1,
+                Map.of(
+                        "cleanup.policy", "compact",
+                        "delete.retention.ms", "1",
+                        "segment.ms", "1",
+                        "min.cleanable.dirty.ratio", "0"));
+        KafkaSource<String> source =
+                topic.source().records(StringDeserializer::new, StringDeserializer::new, ConsumerRecord::key);
+        topic.write(0, "row");
+        try (var job = CollectingJob.start(source, folder)) {
+            job.awaitExactly("row");
+            job.snapshot();
+        }
+        try (var producer = TestTopic.producer(Map.of())) {
+            TestTopic.send(producer, new ProducerRecord<>(topic.name(), "row", null));
+        }
+        Eventually.holds(() -> {
+            topic.write(0, "filler"); // the cleaner needs a new segment for each of its passes
+            return topic.committed().stream().noneMatch(record -> record.key().equals("row"));
+        });
+
+        try (var job = CollectingJob.start(source, folder)) {
+            job.awaitNotice(OperatorProblem.TOMBSTONES_EXPIRED, topic.name());
+        }
+        assertThat(findings(topic.source(), topic, Optional.of(1L)))
+                .as("a source that skips tombstones")
+                .isEmpty();
+    }
+
+    @Test
+    void onlyAnOldGapInAResumedPartitionIsReported() {
+        var topic = TestTopic.create("gaps", 1, Map.of("cleanup.policy", "compact"));
+        long old = Instant.now().minus(Duration.ofDays(2)).toEpochMilli();
+        try (var producer = TestTopic.producer(Map.of("transactional.id", topic.name()))) {
+            producer.initTransactions();
+            producer.beginTransaction(); // offsets 0 and 1 are old gaps, and the markers at 2 and 4 young ones
+            TestTopic.send(producer, new ProducerRecord<>(topic.name(), 0, old, "a", "a"));
+            TestTopic.send(producer, new ProducerRecord<>(topic.name(), 0, old, "b", "b"));
+            producer.flush();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            TestTopic.send(producer, topic.record(0, "c"));
+            producer.commitTransaction();
+        }
+        KafkaSource<String> source = topic.source().records(record -> "row");
+
+        assertThat(findings(source, topic, Optional.of(1L)))
+                .map(Problem::code)
+                .containsExactly(OperatorProblem.TOMBSTONES_EXPIRED.id());
+        assertThat(findings(source, topic, Optional.of(2L))).isEmpty();
+        assertThat(findings(source, topic, Optional.empty())).isEmpty();
+    }
+
+    /** Returns the findings of a partition that has been read from a position to its end. */
+    @SuppressWarnings("unchecked")
+    private static List<Problem> findings(KafkaSource<String> source, TestTopic topic, Optional<Object> position) {
+        Output<String> out = mock(Output.class);
+        try (var reader = source.open(topic.partition(0).toString(), position)) {
+            Eventually.holds(() -> {
+                reader.poll(out, 100);
+                return reader.statusAfterPoll() == ReadStatus.CAUGHT_UP;
+            });
+            return reader.partitionFindings();
         }
     }
 }

@@ -93,6 +93,10 @@ public enum OperatorProblem implements ProblemCode {
     DESERIALIZER_WAITING,
     /** The position in a Kafka partition no longer existed, and reading continued elsewhere. */
     OFFSET_RESET,
+    /** Kafka may have removed tombstones before the source has read them. */
+    TOMBSTONES_EXPIRED,
+    /** A job on Flink has resumed after partitions of a bounded source had ended, and does not read them again. */
+    PARTITIONS_ALREADY_ENDED,
     /** Offsets are not committed to the Kafka consumer group, so tools show a wrong lag. */
     OFFSET_COMMIT_FAILED,
     /** A table was created again or refilled, and its rows up to the source's position are skipped. */
