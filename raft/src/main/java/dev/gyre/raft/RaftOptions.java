@@ -136,7 +136,8 @@ public record RaftOptions<E>(
      *
      * @param isDurable whether the log is kept in the node's storage, where every vote and entry is synced before it is
      *     acknowledged. If false, the log is kept only in memory. A node that restarts has then forgotten its votes and
-     *     entries, which is safe only if it is removed from the group and added again.
+     *     entries, and is treated like one with an empty folder: it votes again once all other voters have answered
+     *     it and it has caught up.
      * @param segmentBytes the size in bytes at which a file of the log is closed and a new one is started
      * @param stallTimeout how long a sync may take before a leader steps down, so that a node with a working disk can
      *     take over
@@ -245,8 +246,8 @@ public record RaftOptions<E>(
     }
 
     /**
-     * Returns a copy whose log is kept only in memory. A node of such a group cannot safely be restarted as the same
-     * member; see {@link Durability}.
+     * Returns a copy whose log is kept only in memory. Such a group survives the restart of a minority of its
+     * voters at a time; see {@link Durability}.
      */
     public RaftOptions<E> inMemory() {
         return durability(new Durability(false, durability.segmentBytes(), durability.stallTimeout()));

@@ -62,6 +62,12 @@ public enum RaftProblem implements ProblemCode {
     /** A peer belongs to another group of the same name. */
     FOREIGN_GROUP,
 
+    /** The files of a state machine were written with the log of another group. */
+    FOREIGN_STATE,
+
+    /** A state machine has outlived its log, and does not say which group its files belong to. */
+    STATE_ORIGIN_UNKNOWN,
+
     /** A file of the log is damaged. */
     LOG_DAMAGED,
 
@@ -76,6 +82,9 @@ public enum RaftProblem implements ProblemCode {
 
     /** The node has applied an entry without a component that its program does not know. */
     ENTRY_FIELD_IGNORED,
+
+    /** A client has read a reply or an event in which a component may have been renamed. */
+    REPLY_FIELD_IGNORED,
 
     /** A node that is being added does not answer. */
     NEW_MEMBER_SILENT,

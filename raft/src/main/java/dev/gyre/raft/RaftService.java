@@ -353,7 +353,8 @@ public final class RaftService<E> {
      * <p>Entries are delivered only when this node's log has them durably. The node stops with a
      * {@link StorageException} if the log was cut after {@code appliedIndex}, which means that the machine's files were
      * deleted or rolled back. It also stops if it finds that the group has not committed {@code appliedIndex}. A node
-     * that has lost only its log catches up as usual.
+     * that has lost only its log catches up as usual, but warns that it cannot tell whether the group is still the
+     * same. Prefer {@link #persistsItself(long, long, Runnable)}, which checks that.
      *
      * @param appliedIndex the index of the last entry whose effects are in the machine's files, or 0. No entry
      *     or snapshot at or below it is delivered.
@@ -364,7 +365,37 @@ public final class RaftService<E> {
      * @throws IllegalStateException if it has been called before, or if entries have already been delivered
      */
     public void persistsItself(long appliedIndex, Runnable checkpointNeeded) {
-        group.persistsItself(appliedIndex, checkpointNeeded);
+        persistsItself(appliedIndex, 0, checkpointNeeded);
+    }
+
+    /**
+     * Declares a state machine like {@link #persistsItself(long, Runnable)}, and names the group that its files belong
+     * to. A node that has lost its log then stops with {@link RaftProblem#FOREIGN_STATE} instead of joining or
+     * founding another group, whose entries would be applied to the wrong state.
+     *
+     * <pre>{@code
+     * raft.persistsItself(store.index(), store.groupNumber(), this::checkpoint);
+     * // for each committed entry, and likewise after a restore:
+     * store.apply(committed.entry(), committed.index(), raft.groupNumber());
+     * }</pre>
+     *
+     * @param groupNumber the {@link #groupNumber} that was stored with {@code appliedIndex}, or 0 if there is none
+     * @since 0.4.0
+     */
+    public void persistsItself(long appliedIndex, long groupNumber, Runnable checkpointNeeded) {
+        group.persistsItself(appliedIndex, groupNumber, checkpointNeeded);
+    }
+
+    /**
+     * Returns the random number that distinguishes this group from others of the same name, for
+     * {@link #persistsItself(long, long, Runnable)}. Once an entry or a snapshot has been delivered, only
+     * {@code raft-recover} changes it. It is 0 if the group has none.
+     *
+     * @throws IllegalStateException if the log is still being read
+     * @since 0.4.0
+     */
+    public long groupNumber() {
+        return group.number();
     }
 
     /**

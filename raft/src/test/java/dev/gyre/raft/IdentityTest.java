@@ -1,8 +1,11 @@
 package dev.gyre.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.core.Event;
 import dev.gyre.core.Problem;
+import dev.gyre.core.Service;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Latency;
@@ -10,7 +13,9 @@ import dev.gyre.core.simulation.Scenario;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.HostMessage.HostPropose;
+import dev.gyre.raft.core.Position;
 import dev.gyre.raft.core.RoleName;
+import dev.gyre.raft.wire.RaftWire;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +31,7 @@ class IdentityTest {
     private static final Duration FORGET = Duration.ofMillis(1);
     private static final RaftOptions<HostValue.HostPut> OPTIONS = RaftOptions.of(HostValue.BINARY);
 
-    private final Probe.All probes = new Probe.All(List.of(OPTIONS));
+    private Probe.All probes = new Probe.All(List.of(OPTIONS));
     /** Nodes whose folders are empty when they start next. */
     private final Set<String> emptied = new TreeSet<>();
 
@@ -255,5 +260,110 @@ class IdentityTest {
             assertThat(committed(node)).as(node).hasSize(5);
             assertThat(problems(node)).as(node).isEmpty();
         }
+    }
+
+    @Test
+    void restartedNodeOfAGroupInMemoryDoesNotElectALeaderThatLacksCommittedEntries() {
+        probes = new Probe.All(List.of(OPTIONS.inMemory()));
+        run(run -> {
+            at(run, 1, () -> run.inject(new Fault.Partition(List.of(List.of("n0", "n1"), List.of("n2")))));
+            propose(run, 3, "n0", 3);
+            at(run, 4, () -> {
+                crash(run, "n1");
+                run.inject(new Fault.HealPartition());
+                run.inject(new Fault.Partition(List.of(List.of("n0"), List.of("n1", "n2"))));
+                start(run, "n1");
+            });
+            at(run, 8, () -> {
+                assertThat(hasLeader("n1", "n2")).isFalse();
+                assertThat(problems("n1")).map(Problem::code).containsExactly(RaftProblem.EMPTY_FOLDER.id());
+                run.inject(new Fault.HealPartition());
+            });
+            propose(run, 15, "n0", 1);
+        });
+        assertThat(committed("n1")).containsExactly(1L, 2L, 3L, 4L);
+        assertThat(problems("n1")).isEmpty();
+    }
+
+    @Test
+    void groupInMemoryThatHasLostAMajorityWaitsUntilAllNodesHaveRestarted() {
+        probes = new Probe.All(List.of(OPTIONS.inMemory()));
+        run(run -> {
+            propose(run, 1, "n0", 3);
+            at(run, 3, () -> {
+                crash(run, "n1", "n2");
+                start(run, "n1", "n2");
+            });
+            at(run, 8, () -> {
+                assertThat(problems("n1")).map(Problem::code).containsExactly(RaftProblem.EMPTY_FOLDER.id());
+                crash(run, "n0");
+                start(run, "n0");
+            });
+            propose(run, 15, "n0", 1);
+        });
+        assertThat(committed("n1")).containsExactly(1L);
+    }
+
+    @Test
+    void stateThatHasOutlivedItsLogRejoinsItsOwnGroup() {
+        restartWithStateButWithoutLog();
+
+        assertThat(committed("n0")).as("the entries after the stored state").containsExactly(3L, 1L, 2L, 3L, 4L, 5L);
+    }
+
+    @Test
+    void stateThatHasOutlivedAllLogsIsRefusedByANewGroupThatHasCommittedMore() {
+        assertThatThrownBy(() -> restartWithStateButWithoutLog("n1", "n2"))
+                .hasStackTraceContaining(RaftProblem.FOREIGN_STATE.id());
+        assertThat(committed("n0")).isEmpty();
+    }
+
+    /** Starts n0 with a state that includes two of three entries, after the others have committed five more. */
+    private void restartWithStateButWithoutLog(String... alsoEmptied) {
+        run(run -> {
+            propose(run, 1, "n0", 3);
+            at(run, 3, () -> {
+                long index = probes.at("n0").raft().status().appliedIndex() - 1;
+                long number = probes.at("n0").raft().groupNumber();
+                crash(run, "n0");
+                crash(run, alsoEmptied);
+                emptied.addAll(List.of(alsoEmptied));
+                start(run, alsoEmptied);
+                propose(run, 3, "n1", 5);
+                at(run, 5, () -> {
+                    probes.after = probe -> probe.raft().persistsItself(index, number, () -> {});
+                    emptied.add("n0");
+                    start(run, "n0");
+                });
+            });
+        });
+    }
+
+    @Test
+    void nodeInMemoryDoesNotWaitForAMemberOfAReleaseThatCannotAccountForIt() {
+        probes = new Probe.All(List.of(OPTIONS.inMemory()));
+        Simulation.<HostMessage, Runnable>of(HostMessage.class, node -> {
+                    if (node.nodeId().equals("n1")) {
+                        return probes.start(node);
+                    }
+                    node.embed(RaftWire.class, part -> voterWithEntries(node.nodeId().equals("n0")));
+                    return (event, network) -> {};
+                })
+                .faults(FaultPlan.NONE)
+                .chaos(Duration.ofSeconds(3))
+                .run(1, run -> {});
+
+        assertThat(problems("n1")).map(Problem::code).doesNotContain(RaftProblem.EMPTY_FOLDER.id());
+        assertThat(probes.at("n1").elections()).isPositive();
+    }
+
+    private static Service<RaftWire, Object> voterWithEntries(boolean hasNumber) {
+        var here = new RaftWire.Here(new Position(3, 1), true, null);
+        var reply = new RaftWire.RaftPreVoteReply("raft", 1, false, here, hasNumber ? 0L : null);
+        return (event, network) -> {
+            if (event instanceof Event.Received<RaftWire, Object>) {
+                network.send("n1", reply);
+            }
+        };
     }
 }

@@ -28,6 +28,8 @@ final class Probe implements Service<HostMessage, Runnable> {
         private final List<RaftOptions<HostPut>> groups;
         /** Runs in each node before it opens its groups. */
         Consumer<NodeContext<HostMessage, Runnable>> before = node -> {};
+        /** Runs in each node once it has added its groups. */
+        Consumer<Probe> after = probe -> {};
 
         BiConsumer<Probe, RaftEvent<HostPut>> onEvent = (probe, event) -> {};
 
@@ -40,6 +42,7 @@ final class Probe implements Service<HostMessage, Runnable> {
                 before.accept(node);
                 var probe = new Probe(node, this);
                 byNode.put(node.nodeId(), probe);
+                after.accept(probe);
                 return probe;
             } catch (StorageException refused) {
                 refusals.add(refused.getMessage());

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationFailure;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.storage.EntryCodec;
@@ -19,6 +21,8 @@ import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -249,11 +253,22 @@ class MachineTest {
             return new ReplicaService<>(node, ReplicaSpec.of(DiskOffice.class, () -> new DiskOffice(disk)));
         };
         Script.run(1, replicas, script -> countTo(20, script));
+        var foreign = Map.of("n1", Objects.requireNonNull(disks.get("n1")));
         disks.keySet().retainAll(List.of("n1"));
 
         assertThatThrownBy(() -> Script.run(2, replicas, script -> countTo(40, script)))
                 .isInstanceOf(SimulationFailure.class)
-                .hasStackTraceContaining("another group");
+                .hasStackTraceContaining(RaftProblem.FOREIGN_STATE.id());
+
+        disks.clear();
+        var simulation = Simulation.of(ReplicaProtocol.class, replicas).earlySnapshots(false);
+        assertThatThrownBy(() -> Script.run(2, simulation, script -> {
+                    countTo(40, script);
+                    script.then(() -> disks.putAll(foreign));
+                    script.restartAll();
+                }))
+                .as("beside a log that is not empty")
+                .hasStackTraceContaining(RaftProblem.FOREIGN_STATE.id());
     }
 
     private static void countTo(int last, Script script) {

@@ -140,14 +140,19 @@ public final class EntryFields {
      */
     public void requireNoRenaming(byte[] json, int from, int to) {
         if (hasOptionals() && !hasOwnStamp(json, from, to)) {
-            var known = hashesIn(json, from, to);
-            var added = new TreeMap<>(optionals);
-            added.values().removeIf(known::contains);
-            var renaming = survey(json, from, to).renamingTo(added.keySet());
+            var renaming = renamingIn(json, from, to);
             if (renaming.isPresent()) {
                 throw new RenamedField(renaming.get());
             }
         }
+    }
+
+    /** Describes a component that seems renamed. Without a stamp, any optional component that is missing may be new. */
+    public Optional<String> renamingIn(byte[] json, int from, int to) {
+        var known = hashesIn(json, from, to);
+        var added = new TreeMap<>(optionals);
+        added.values().removeIf(known::contains);
+        return survey(json, from, to).renamingTo(added.keySet());
     }
 
     /** Describes a value that this program does not read, in an entry of a program with other optional components. */

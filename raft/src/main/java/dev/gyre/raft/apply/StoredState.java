@@ -1,7 +1,11 @@
 package dev.gyre.raft.apply;
 
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.StorageException;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Snapshot;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The state that a state machine found in its own files when the node started, and the checks that it fits the log.
@@ -9,11 +13,14 @@ import dev.gyre.raft.core.Snapshot;
  * @param label the node and the group, for messages
  * @param isSelfPersisted whether the state machine has files of its own
  * @param index the last entry that the state includes, or 0
+ * @param groupNumber the number of the group that committed that entry, or 0 if it is unknown
  */
-public record StoredState(String label, boolean isSelfPersisted, long index) {
+public record StoredState(String label, boolean isSelfPersisted, long index, long groupNumber) {
+    private static final Logger log = LoggerFactory.getLogger(StoredState.class);
+
     /** Returns the state of a machine that starts empty. */
     static StoredState none(String label) {
-        return new StoredState(label, false, 0);
+        return new StoredState(label, false, 0, 0);
     }
 
     /**
@@ -21,7 +28,7 @@ public record StoredState(String label, boolean isSelfPersisted, long index) {
      *
      * @throws IllegalArgumentException if the index is negative, or refers to a log that a restart has lost
      */
-    public static StoredState of(String label, long index, boolean isLogDurable) {
+    public static StoredState of(String label, long index, long groupNumber, boolean isLogDurable) {
         if (index < 0) {
             throw new IllegalArgumentException(label + ": the applied index must not be negative, but was " + index);
         }
@@ -30,7 +37,7 @@ public record StoredState(String label, boolean isSelfPersisted, long index) {
                     label + ": the state machine has applied the entries up to " + index
                             + ", but the log is in memory and starts empty. Make the group durable, or start with an empty state");
         }
-        return new StoredState(label, true, index);
+        return new StoredState(label, true, index, groupNumber);
     }
 
     /** Returns whether the state already includes the entry, which must then not be delivered. */
@@ -64,10 +71,31 @@ public record StoredState(String label, boolean isSelfPersisted, long index) {
         if (committedAtMost < index) {
             throw new StorageException(
                     StorageException.Kind.CORRUPT,
-                    label + ": the state machine's files include the entries up to " + index
-                            + ", but the group has committed at most " + committedAtMost
-                            + ". The files belong to another group, or the group has lost its logs. Put the logs back,"
-                            + " or start this node without the state machine's files");
+                    foreign("include the entries up to " + index + ", but the group has committed at most "
+                            + committedAtMost));
         }
+    }
+
+    /** Throws if the state belongs to another group than the one that this node enters with an empty log. */
+    public void requireGroup(long entered) {
+        if (index == 0) {
+            return;
+        }
+        if (groupNumber == 0) {
+            var problem = RaftProblem.STATE_ORIGIN_UNKNOWN.problem("the log is empty, but the state machine's files"
+                    + " include the entries up to " + index + ", and name no group. If the group was founded anew,"
+                    + " start this node with neither its log nor these files");
+            log.warn("{}: {}", label, problem);
+        } else if (groupNumber != entered) {
+            throw new InvariantViolation(foreign("have the group number " + Long.toHexString(groupNumber)
+                    + ", but the group has " + Long.toHexString(entered)));
+        }
+    }
+
+    private String foreign(String evidence) {
+        var problem = RaftProblem.FOREIGN_STATE.problem(label + ": the state machine's files " + evidence
+                + ". The files belong to another group, or the group has lost its logs. Put the logs back,"
+                + " or start this node without the state machine's files");
+        return problem.toString();
     }
 }

@@ -20,6 +20,7 @@ import dev.gyre.raft.wire.RaftWire.RaftHeartbeat;
 import dev.gyre.raft.wire.RaftWire.RaftVote;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * number is sent negated.
  *
  * <p>Groups founded by releases without numbers have the number 0, which is never drawn, so an upgrade needs no
- * agreement. Nodes of such releases send no number and are trusted. A group in memory has no number either.
+ * agreement. Nodes of such releases send no number and are trusted. For a group in memory, that applies to all releases
+ * before 0.4.0.
  */
 final class IdentityCheck {
     private static final Logger log = LoggerFactory.getLogger(IdentityCheck.class);
@@ -51,6 +53,8 @@ final class IdentityCheck {
     private final Consumer<GroupIdentity> storage;
     private GroupIdentity own = GroupIdentity.NONE;
     private boolean isCertain = true;
+    private boolean isUnclaimed;
+    private LongConsumer entryCheck = number -> {};
     private @Nullable Long id;
     private String problem = "";
 
@@ -70,11 +74,8 @@ final class IdentityCheck {
         this.storage = storage;
     }
 
-    /** Reads the identity from the log, and returns whether the log is durable and has no trace of any group. */
+    /** Reads the identity from the log, and returns whether the log has no trace of any group. */
     boolean start(PersistedState<?> state, LogStorage<?> stored) {
-        if (!options.durability().isDurable()) {
-            return false;
-        }
         boolean hasLog = state.snapshot().last().index() > 0 || !state.entries().isEmpty();
         var identity = stored.identity();
         if (!core.status().last().isAtLeastAsUpToDateAs(identity.learnsUpTo())
@@ -83,6 +84,7 @@ final class IdentityCheck {
         }
         boolean isIntact = stored.damages().isEmpty();
         boolean isNamed = identity.namesGroup();
+        isUnclaimed = !hasLog && !isNamed;
         use(identity, identity.isCertain() || (hasLog && isIntact && !isNamed));
         // Damage to a log that never had an entry must not exempt a wiped node from its inquiry.
         return !hasLog
@@ -97,7 +99,16 @@ final class IdentityCheck {
         id = certain ? Long.valueOf(own.number()) : own.number() == 0 ? null : Long.valueOf(-own.number());
     }
 
+    /** See {@link MessageFilter#beforeEntering}. */
+    void beforeEntering(LongConsumer check) {
+        entryCheck = check;
+    }
+
     private void store(GroupIdentity identity) {
+        if (isUnclaimed) {
+            entryCheck.accept(identity.number());
+            isUnclaimed = false;
+        }
         use(identity, identity.isCertain());
         storage.accept(identity);
     }
@@ -200,7 +211,9 @@ final class IdentityCheck {
             return true;
         }
         long other = Math.abs(number);
-        if (other == own.number() || !options.durability().isDurable()) {
+        // In memory, a node gets the number 0 whenever it starts under a leader without numbers.
+        boolean isUnnumbered = !options.durability().isDurable() && isCertain && (other == 0 || own.number() == 0);
+        if (other == own.number() || isUnnumbered) {
             return true;
         }
         // This node has acknowledged entries of that leader, while it ran a release that did not store group numbers.

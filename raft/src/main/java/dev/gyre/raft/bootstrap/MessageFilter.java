@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -136,6 +137,14 @@ public final class MessageFilter {
     /** Returns the number that distinguishes this group from others of the same name, or 0 if it has none yet. */
     public long groupNumber() {
         return Math.abs(Objects.requireNonNullElse(identity.id(), 0L));
+    }
+
+    /**
+     * Sets a check of the number of the group that this node enters or founds, if its log is empty. If the check
+     * throws, the log stays empty, so the next start repeats it.
+     */
+    public void beforeEntering(LongConsumer check) {
+        identity.beforeEntering(check);
     }
 
     /** Returns every node that is a member, or may still be one because its removal is not known to be committed. */

@@ -269,7 +269,8 @@ public final class ParticipationGuard {
             return refusal();
         }
         var kind = isOldCopy ? RaftProblem.OUTDATED_FOLDER : RaftProblem.EMPTY_FOLDER;
-        var cause = isOldCopy ? " was started on an old copy of its folder" : " was started on an empty folder";
+        var loss = options.durability().isDurable() ? " was started on an empty folder" : " has an empty log in memory";
+        var cause = isOldCopy ? " was started on an old copy of its folder" : loss;
         return Optional.ofNullable(inquiry)
                 .flatMap(InquiryTracker::obstacle)
                 .map(obstacle -> kind.problem(
@@ -389,6 +390,10 @@ public final class ParticipationGuard {
         if (view != null && !Long.valueOf(incarnation).equals(view.inquiry())) {
             return;
         }
+        if (isOfUnnumberedMemoryLog(reply)) {
+            participate(); // its sender can never account for this node
+            return;
+        }
         open.answered(src, reply);
         if (reply.id() == null) {
             deferred.discard(src); // it has no log, so it sent those for a group that it has deleted since
@@ -405,6 +410,12 @@ public final class ParticipationGuard {
             }
         }
         conclude(open);
+    }
+
+    /** Returns whether an answer shows entries of a group in memory that has members of a release before 0.4.0. */
+    private boolean isOfUnnumberedMemoryLog(RaftPreVoteReply reply) {
+        var here = reply.here();
+        return !options.durability().isDurable() && reply.id() == null && here != null && here.last().index() > 0;
     }
 
     private void conclude(InquiryTracker open) {

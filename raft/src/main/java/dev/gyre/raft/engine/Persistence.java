@@ -77,7 +77,7 @@ final class Persistence {
                     deliveredIndex = index;
                     onRestore.accept(index);
                 });
-                raft.persistsItself(recoveredIndex, this::takeSnapshot);
+                raft.persistsItself(recoveredIndex, state.groupNumber(), this::takeSnapshot);
             }
         }
     }

@@ -95,6 +95,9 @@ public sealed interface State {
         /** Continues from the last commit, after the start or a {@link #reset}, and returns it. */
         Optional<Commit> recover() throws IOException;
 
+        /** Returns the number of the Raft group whose entries the state includes, or 0 if it is unknown. */
+        long groupNumber();
+
         /** Makes all changes durable. */
         void commit(Commit commit) throws IOException;
 

@@ -264,7 +264,8 @@ public final class Group<E> implements JoiningReplica<E> {
     /** The service may call {@link #persistsItself} before or after the log has been read. */
     private void prepareForSelfPersistence() {
         if (running != null && selfPersistence != null) {
-            running.core.persistsItself(selfPersistence.storedIndex());
+            running.core.persistsItself(selfPersistence.stored().index());
+            running.filter.beforeEntering(selfPersistence.stored()::requireGroup);
             logWriter.archive().ifPresent(running.core::archiveIn);
         }
     }
@@ -445,7 +446,7 @@ public final class Group<E> implements JoiningReplica<E> {
     }
 
     /** See {@link GroupInternals#number}. */
-    long number() {
+    public long number() {
         return running().filter.groupNumber();
     }
 
@@ -497,8 +498,8 @@ public final class Group<E> implements JoiningReplica<E> {
     }
 
     /** See {@code RaftService.persistsItself}. */
-    public void persistsItself(long appliedIndex, Runnable checkpointNeeded) {
-        var stored = StoredState.of(label, appliedIndex, options.durability().isDurable());
+    public void persistsItself(long appliedIndex, long groupNumber, Runnable checkpointNeeded) {
+        var stored = StoredState.of(label, appliedIndex, groupNumber, options.durability().isDurable());
         selfPersistence = new SelfPersistence(
                 stored, checkpointNeeded, applyQueue, logWriter, () -> deleteOldSnapshots(running()));
         prepareForSelfPersistence();

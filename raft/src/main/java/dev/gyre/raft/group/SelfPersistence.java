@@ -54,9 +54,9 @@ final class SelfPersistence {
         applyQueue.resumeFrom(stored, cutter::requested);
     }
 
-    /** Returns the last entry that the state included when the node started. */
-    long storedIndex() {
-        return stored.index();
+    /** Returns the state with which the node started. */
+    StoredState stored() {
+        return stored;
     }
 
     /** Records that the state machine has synced everything up to {@code index}. */

@@ -21,8 +21,7 @@ import java.util.Map;
  * groups that may lose their state when a majority stops at the same time, for tests, and to measure the cost of the
  * disk.
  *
- * <p>A node that restarts has lost its vote and its log, so it must not simply resume as a voter. Remove it and add it
- * again.
+ * <p>A node that restarts has lost its vote and its log, and recovers like one with an empty folder.
  *
  * @param <E> the type of the entries' values
  * @hidden

@@ -36,23 +36,24 @@ final class DiskStore implements Service<Msg, Runnable> {
     private static final Compaction COMPACTION = new Compaction(600, 150, 256);
     private static final int SEGMENT_BYTES = 8 << 10;
 
-    private record State(long index, List<Integer> numbers) {
+    private record State(long index, long groupNumber, List<Integer> numbers) {
         byte[] encoded() {
-            var bytes = ByteBuffer.allocate(Long.BYTES + Integer.BYTES * (numbers.size() + 1));
-            bytes.putLong(index).putInt(31 * Long.hashCode(index) + numbers.hashCode());
+            var bytes = ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES * (numbers.size() + 1));
+            bytes.putLong(index).putLong(groupNumber).putInt(31 * Long.hashCode(index ^ groupNumber) + numbers.hashCode());
             numbers.forEach(bytes::putInt);
             return bytes.array();
         }
 
         static Optional<State> decode(ByteBuffer bytes) {
             long index = bytes.getLong();
+            long groupNumber = bytes.getLong();
             int hash = bytes.getInt();
             var numbers = new ArrayList<Integer>();
             while (bytes.hasRemaining()) {
                 numbers.add(bytes.getInt());
             }
-            return Optional.of(new State(index, numbers))
-                    .filter(state -> hash == 31 * Long.hashCode(index) + numbers.hashCode());
+            return Optional.of(new State(index, groupNumber, numbers))
+                    .filter(state -> hash == 31 * Long.hashCode(index ^ groupNumber) + numbers.hashCode());
         }
     }
 
@@ -75,7 +76,7 @@ final class DiskStore implements Service<Msg, Runnable> {
         files = node.storage();
         state = load();
         raft = RaftService.embed(node, options(node), event -> () -> handle(event));
-        raft.persistsItself(state.index, this::checkpoint);
+        raft.persistsItself(state.index, state.groupNumber, this::checkpoint);
         raft.restoreBy(in -> State.decode(ByteBuffer.wrap(in.readAllBytes())).orElseThrow(), this::restore);
     }
 
@@ -121,7 +122,7 @@ final class DiskStore implements Service<Msg, Runnable> {
     private void apply(RaftEvent.Committed<Msg.Append> committed) {
         require(committed.index() > state.index, committed.toString());
         state.numbers.add(committed.entry().number());
-        state = new State(committed.index(), state.numbers);
+        state = new State(committed.index(), raft.groupNumber(), state.numbers);
         appliedCount++;
         if (node.random().nextInt(4) == 0) {
             save();
@@ -161,7 +162,7 @@ final class DiskStore implements Service<Msg, Runnable> {
 
     private State load() {
         if (!files.list().contains(FILE)) {
-            return new State(0, new ArrayList<>());
+            return new State(0, 0, new ArrayList<>());
         }
         try (var file = files.open(FILE)) {
             for (int copy = 0; copy < COPIES; copy++) {

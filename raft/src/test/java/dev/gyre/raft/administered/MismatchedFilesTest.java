@@ -6,6 +6,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSettings;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.administered.Store.Msg;
 import java.nio.file.Path;
@@ -49,11 +50,13 @@ class MismatchedFilesTest {
     }
 
     private void assertStops(ServiceFactory<Msg, Runnable> factory, String... reasons) throws InterruptedException {
+        assertThat(failureOf(factory)).isInstanceOf(StorageException.class).hasMessageContainingAll(reasons);
+    }
+
+    private Throwable failureOf(ServiceFactory<Msg, Runnable> factory) throws InterruptedException {
         try (var host = host()) {
             host.start("n0", Msg.class, factory);
-            assertThat(host.awaitFailure(TIMEOUT).orElseThrow().cause())
-                    .isInstanceOf(StorageException.class)
-                    .hasMessageContainingAll(reasons);
+            return host.awaitFailure(TIMEOUT).orElseThrow().cause();
         }
     }
 
@@ -67,7 +70,20 @@ class MismatchedFilesTest {
 
     @Test
     void stateIsNotCombinedWithTheLogOfANewGroup() throws InterruptedException {
-        assertStops(storeWithout(name -> name.startsWith("raft.")), "but the group has committed at most 0");
+        assertThat(failureOf(storeWithout(name -> name.startsWith("raft.")))).hasMessageContaining(RaftProblem.FOREIGN_STATE.id());
+        assertThat(failureOf(DiskStore::new)).as("the next start").hasMessageContaining(RaftProblem.FOREIGN_STATE.id());
+    }
+
+    @Test
+    void stateWithoutAGroupNumberIsRefusedByAGroupThatHasCommittedLess() throws InterruptedException {
+        assertStops(
+                node -> {
+                    node.storage().list().forEach(node.storage()::delete);
+                    RaftService.embed(node, DiskStore.options(node), event -> () -> {})
+                            .persistsItself(40, () -> {});
+                    return (event, network) -> {};
+                },
+                "but the group has committed at most 0");
     }
 
     @Test

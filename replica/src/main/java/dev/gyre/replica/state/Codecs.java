@@ -19,13 +19,15 @@ import java.util.stream.Stream;
  * @param commandType the declared type of the commands
  * @param replyType the declared type of the replies and events
  * @param commandFields the check for renamed components, if the commands are in the default JSON and need it
+ * @param replyFields the corresponding check of replies and events
  */
 public record Codecs<C, R>(
         JavaType commandType,
         JavaType replyType,
         EntryCodec<C> commands,
         EntryCodec<R> replies,
-        Optional<EntryFields> commandFields) {
+        Optional<EntryFields> commandFields,
+        Optional<ReplyFields> replyFields) {
     /**
      * Returns the codecs for the types that a machine's class declares. JSON is used where no codec is given.
      *
@@ -43,9 +45,12 @@ public record Codecs<C, R>(
                 types[1],
                 commands.orElseGet(() -> JsonValueCodec.of(types[0])),
                 replies.orElseGet(() -> JsonValueCodec.of(types[1])),
-                commands.isPresent()
-                        ? Optional.empty()
-                        : Optional.of(EntryFields.of(types[0])).filter(EntryFields::hasOptionals));
+                commands.isPresent() ? Optional.empty() : fieldsToCheck(types[0]),
+                replies.isPresent() ? Optional.empty() : fieldsToCheck(types[1]).map(ReplyFields::new));
+    }
+
+    private static Optional<EntryFields> fieldsToCheck(JavaType type) {
+        return Optional.of(EntryFields.of(type)).filter(EntryFields::hasOptionals);
     }
 
     public JsonProtocol json() {
@@ -103,7 +108,9 @@ public record Codecs<C, R>(
     }
 
     public R decodeReply(byte[] bytes) {
-        return replies.decode(unshared(bytes, replies));
+        var reply = replies.decode(unshared(bytes, replies));
+        replyFields.ifPresent(fields -> fields.check(reply, bytes, replies));
+        return reply;
     }
 
     public Declarations declarationsOf(C command) {

@@ -120,6 +120,11 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     }
 
     @Override
+    public long groupNumber() {
+        return replicated.ledger().counters.logNumber;
+    }
+
+    @Override
     public void commit(Commit commit) throws IOException {
         isBroken = true;
         var metadata = ledgerFile.store(replicated.ledger(), commit.logIndex());

@@ -268,8 +268,10 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
 
     private void requireSameGroup(long group) {
         if (ledger.counters.group != 0 && ledger.counters.group != group) {
-            throw new InvariantViolation("the machine's stored state belongs to another group than the log: delete the"
-                    + " machine's files at this node, or restore the data folder that they were written with");
+            var problem = RaftProblem.FOREIGN_STATE.problem("the machine's stored state belongs to another group than"
+                    + " the log: delete the machine's files at this node, or restore the data folder that they were"
+                    + " written with");
+            throw new InvariantViolation(problem.toString());
         }
     }
 

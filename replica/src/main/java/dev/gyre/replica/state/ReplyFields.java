@@ -1,0 +1,52 @@
+package dev.gyre.replica.state;
+
+import dev.gyre.core.json.EntryFields;
+import dev.gyre.raft.RaftProblem;
+import dev.gyre.raft.storage.EntryCodec;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A client's check for renamed components in replies and events, which warns once for each class. Thread-safe.
+ *
+ * <p>Unlike commands, replies have no {@linkplain EntryFields stamp}: their length counts against the limits of the
+ * replicated sessions and events, and so has to be the same at members of all releases. A renamed component therefore
+ * looks like an added one beside an empty one. That is a correct change, so the reply is not refused.
+ */
+public final class ReplyFields {
+    private static final Logger log = LoggerFactory.getLogger(ReplyFields.class);
+
+    private final EntryFields fields;
+    private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();
+
+    ReplyFields(EntryFields fields) {
+        this.fields = fields;
+    }
+
+    /** Checks a reply that {@code codec} has decoded from {@code json}. */
+    <R> void check(R reply, byte[] json, EntryCodec<R> codec) {
+        var type = reply.getClass();
+        if (reported.contains(type) || isReproduced(reply, json, codec)) {
+            return;
+        }
+        // The codec of a sealed interface resolves the record itself, so a survey of the interface would not find it.
+        boolean isPlainRecord = type.isRecord() && type.getTypeParameters().length == 0;
+        var renaming = (isPlainRecord ? EntryFields.of(type) : fields).renamingIn(json, 0, json.length);
+        if (renaming.isPresent() && reported.add(type)) {
+            var text = "a reply or an event may have lost a value: " + renaming.get();
+            log.warn("{}", RaftProblem.REPLY_FIELD_IGNORED.problem(text));
+        }
+    }
+
+    /** Returns whether the reply encodes to the same bytes, which spares it the survey. */
+    private static <R> boolean isReproduced(R reply, byte[] json, EntryCodec<R> codec) {
+        try {
+            return Arrays.equals(json, codec.encode(reply));
+        } catch (IllegalArgumentException e) {
+            return false; // a client only has to be able to read it
+        }
+    }
+}
