@@ -60,7 +60,7 @@ module dev.gyre.core {
     exports dev.gyre.core.host.realtime to
             dev.gyre.net;
     exports dev.gyre.core.inspection to
-            dev.gyre.maelstrom;
+            dev.gyre.workloads;
     exports dev.gyre.core.loop to
             dev.gyre.admin,
             dev.gyre.net,

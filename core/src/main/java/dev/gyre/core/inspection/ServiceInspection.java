@@ -1,6 +1,7 @@
 package dev.gyre.core.inspection;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.ServiceProblem;
 import dev.gyre.core.inspection.ClassFile.Use;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -59,6 +61,15 @@ public final class ServiceInspection {
     /** Returns the warnings for a class of services, which is inspected only once. Any thread may call this. */
     public static List<Problem> of(Class<?> service) {
         return RESULTS.get(service);
+    }
+
+    /** Returns a factory that reports the warnings for each service that it creates. */
+    public static <M, S> ServiceFactory<M, S> checking(ServiceFactory<M, S> factory, Consumer<String> warnings) {
+        return node -> {
+            var created = factory.create(node);
+            of(created.getClass()).forEach(problem -> warnings.accept(problem.toString()));
+            return created;
+        };
     }
 
     private List<Problem> search() {

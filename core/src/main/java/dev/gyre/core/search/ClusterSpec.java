@@ -1,6 +1,7 @@
 package dev.gyre.core.search;
 
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.Invariants;
 import dev.gyre.core.simulation.Latency;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +19,7 @@ public record ClusterSpec<M, S>(
         Class<M> payloads,
         ServiceFactory<M, S> factory,
         List<String> arguments,
+        List<Invariants<?>> invariants,
         Optional<List<String>> nodes,
         Optional<Latency> latency,
         FaultSelection faults,

@@ -33,6 +33,9 @@ record Attempt(long seed, Optional<String> command, ScenarioScript script, RunLo
 
     /** Identifies the failure by its exception class and the line of the check that raised it. */
     Optional<String> signature() {
+        if (failure.orElse(null) instanceof BrokenInvariant broken) {
+            return Optional.of("invariant " + broken.invariant());
+        }
         return failure.map(UserFrames::rootCause)
                 .map(cause -> cause.getClass().getName()
                         + Stream.of(cause.getStackTrace())

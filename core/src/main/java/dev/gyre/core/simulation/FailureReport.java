@@ -79,12 +79,12 @@ final class FailureReport {
                 + summary);
     }
 
-    /** Prints that a node has called {@link System#exit}, and returns the status with which the JVM should end. */
+    /** Prints that a step will never return, and returns the status with which the JVM should end. */
     static int exited(long seed, ExitGuard.Exit exit, Optional<String> command) {
         // Build tools replace System.err with a buffer, which they no longer empty when the JVM is ending.
         var console = new PrintStream(new FileOutputStream(FileDescriptor.err), true, System.err.charset());
         console.println("seed " + seed + " fails: " + exit.describe());
-        console.println("In a simulation this ends all tests. To stop a node, throw an InvariantViolation.");
+        console.println(exit.advice());
         command.ifPresent(known -> console.println("Replay: " + known));
         return 1;
     }

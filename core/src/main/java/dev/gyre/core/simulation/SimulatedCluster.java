@@ -38,6 +38,7 @@ final class SimulatedCluster implements FaultTarget {
     private final Agenda agenda;
     private final ClusterActivity activity;
     private final Nemesis nemesis;
+    private final InvariantChecker invariants;
     /** The faults and repairs that are scheduled, which must not outlast the chaos phase. */
     private final List<Timeline.Handle> scheduled = new ArrayList<>();
 
@@ -57,6 +58,7 @@ final class SimulatedCluster implements FaultTarget {
         this.replicas = simulation.checksReplicas() ? Optional.of(log.newReplicaComparison()) : Optional.empty();
         this.network = new SimulatedNetwork(timeline, world.latency(), streams.fork("network"), new Messages());
         this.nemesis = new Nemesis(this, world.intervalNanos(), this::struck);
+        this.invariants = new InvariantChecker(timeline, simulation.invariants());
         observers.add(activity);
         observers.add(log);
     }
@@ -410,6 +412,7 @@ final class SimulatedCluster implements FaultTarget {
         @Override
         public void stepped(SimulatedNode<?, ?> node) {
             if (isInCluster) {
+                invariants.check(node).ifPresent(broken -> failed(node.id(), broken));
                 activity.stepped(node);
             }
         }

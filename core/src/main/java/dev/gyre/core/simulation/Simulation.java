@@ -6,6 +6,7 @@ import dev.gyre.core.config.UnreadSettings;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.harness.SecondJvm;
 import dev.gyre.core.harness.ShrinkBudget;
+import dev.gyre.core.inspection.ServiceInspection;
 import dev.gyre.core.search.ClusterSpec;
 import dev.gyre.core.search.FaultSelection;
 import dev.gyre.core.search.Subject;
@@ -73,9 +74,10 @@ public final class Simulation<M, S> {
     private final Class<M> payloads;
     private final ServiceFactory<M, S> factory;
     private final List<Part<?, ?>> services = new ArrayList<>();
+    private final List<Invariants<?>> invariants = new ArrayList<>();
     private Optional<List<String>> nodeIds = Optional.empty();
     private List<String> arguments = List.of();
-    /** The warnings about the arguments that a run has logged, so that a sweep does not repeat them. */
+    /** The warnings that a run has logged, so that a sweep does not repeat them. */
     private Set<String> loggedWarnings = new ConcurrentSkipListSet<>();
 
     private Optional<Latency> latency = Optional.empty();
@@ -399,6 +401,25 @@ public final class Simulation<M, S> {
         return this;
     }
 
+    /**
+     * Adds invariants that are checked after every step of the cluster's nodes, besides those that the service's class
+     * {@linkplain Invariants#declaredBy declares}. A run fails if they are for another class than a node's service.
+     *
+     * <pre>{@code
+     * simulation.invariants(Invariants.of(Counter.class).neverDecreases("total", Counter::total));
+     * }</pre>
+     *
+     * @since 0.4.0
+     */
+    public Simulation<M, S> invariants(Invariants<?> added) {
+        invariants.add(added);
+        return this;
+    }
+
+    List<Invariants<?>> invariants() {
+        return invariants;
+    }
+
     private static Duration positive(Duration value, String what) {
         if (!value.isPositive()) {
             throw new IllegalArgumentException(what + " must be positive, but was " + value);
@@ -453,6 +474,7 @@ public final class Simulation<M, S> {
     public <N, T> Simulation<N, T> running(Class<N> newPayloads, ServiceFactory<N, T> newFactory) {
         var other = new Simulation<>(newPayloads, newFactory);
         other.services.addAll(services);
+        other.invariants.addAll(invariants);
         other.nodeIds = nodeIds;
         other.arguments = arguments;
         other.loggedWarnings = loggedWarnings;
@@ -503,7 +525,7 @@ public final class Simulation<M, S> {
     /** Returns the auxiliary services and the nodes, which report the arguments that nothing reads. */
     List<Part<?, ?>> parts(List<String> nodes, Consumer<String> warnings) {
         var parts = new ArrayList<>(services);
-        var checked = UnreadSettings.checking(arguments, factory, warnings);
+        var checked = UnreadSettings.checking(arguments, ServiceInspection.checking(factory, warnings), warnings);
         nodes.forEach(id -> parts.add(new Part<>(id, payloads, checked, arguments)));
         return parts;
     }
@@ -670,6 +692,7 @@ public final class Simulation<M, S> {
                 payloads,
                 factory,
                 arguments,
+                List.copyOf(invariants),
                 nodeIds,
                 latency,
                 selection,

@@ -20,6 +20,7 @@ import dev.gyre.workloads.text.Phrases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -105,6 +106,13 @@ final class SimulateCommand extends Subcommand {
                     + " passing, or has more than N messages in flight. Default: ${DEFAULT-VALUE}.")
     private int stepBudget;
 
+    @Option(
+            names = "--invariants",
+            paramLabel = "CLASS",
+            description = "A class whose static method invariants() returns Invariants of the --service, which are"
+                    + " checked after every step. Those of the service's own class need no flag.")
+    private List<String> invariants = new ArrayList<>();
+
     SimulateCommand(Console console, Path store, List<String> nodeArguments) {
         super(console, store);
         this.nodeArguments = nodeArguments;
@@ -146,7 +154,7 @@ final class SimulateCommand extends Subcommand {
         FlagParsers.atLeastOne("--step-budget", stepBudget);
         var nodes = ProgramToSimulate.of(flags, service, nodeArguments);
         return new ProgramToSimulate(
-                nodes.name(), nodes.program().withStepBudget(stepBudget).checkingArguments(warnings::add));
+                nodes.name(), nodes.program().withStepBudget(stepBudget).withInvariants(service.invariants(invariants)).reportingWarnings(warnings::add));
     }
 
     /** Makes this command interpret its flags as the release did that has stored a run. */

@@ -125,7 +125,7 @@ record TestRunner(Path store, Console console) {
         aborted.results().sentences().forEach(console::print);
         console.print("");
         console.print("Seed " + settings.plan().random().seed() + " failed. The nodes share the workbench's JVM, so"
-                + " the exit ends this command, and the run is not shrunk.");
+                + " this ends the command, and the run is not shrunk.");
         try {
             var folder = storing.store().folder();
             console.print("See " + folder.resolve(RunReport.INDEX));

@@ -1,5 +1,6 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.core.simulation.Invariants;
 import dev.gyre.maelstrom.simulate.UserService;
 import dev.gyre.workloads.simulate.Program;
 import java.nio.file.Path;
@@ -27,6 +28,8 @@ final class UserNodeClassFlags {
                             + " 'target/classes:target/lib/*'. You need not list Gyre's own jars.")
     private List<String> classPath = new ArrayList<>();
 
+    private @Nullable ClassLoader loader;
+
     /** Returns whether {@code --service} was given. */
     boolean isGiven() {
         return service != null;
@@ -53,12 +56,9 @@ final class UserNodeClassFlags {
      * @throws UsageError if the class cannot be found or used
      */
     Program<?, ?> program(List<String> arguments) {
-        var path = classPath();
-        var places = path.places();
-        // The loader is never closed, because nodes may load classes at any time.
-        var loader = path.loader();
+        var places = classPath().places();
         try {
-            return UserService.load(name(), loader, arguments);
+            return UserService.load(name(), loader(), arguments);
         } catch (ClassNotFoundException e) {
             String where = places.isEmpty()
                     ? "the workbench's class path only"
@@ -70,6 +70,37 @@ final class UserNodeClassFlags {
         } catch (IllegalArgumentException e) {
             throw new UsageError(String.valueOf(e.getMessage()));
         }
+    }
+
+    /**
+     * Loads the invariants that the named classes declare for the service.
+     *
+     * @throws UsageError if a class cannot be found or declares none for the service
+     */
+    List<Invariants<?>> invariants(List<String> classNames) {
+        var all = new ArrayList<Invariants<?>>();
+        for (var className : classNames) {
+            if (!isGiven()) {
+                throw new UsageError("--invariants requires --service, which names the class to check");
+            }
+            try {
+                all.add(UserService.invariants(className, name(), loader()));
+            } catch (ClassNotFoundException | LinkageError e) {
+                throw new UsageError("--invariants " + className + " cannot be loaded: " + e
+                        + ". Use the fully qualified name, and give its location with " + CLASS_PATH);
+            } catch (IllegalArgumentException e) {
+                throw new UsageError("--invariants " + className + ": " + e.getMessage());
+            }
+        }
+        return all;
+    }
+
+    /** Returns the loader of the user's classes. It is never closed, because nodes may load classes at any time. */
+    private ClassLoader loader() {
+        if (loader == null) {
+            loader = classPath().loader();
+        }
+        return loader;
     }
 
     /** Throws a {@link UsageError} if these flags conflict with {@code --bin}, or a class path has no class. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.Invariants;
 import dev.gyre.core.simulation.NodeOutput;
 import dev.gyre.core.simulation.RandomStreams;
 import dev.gyre.core.simulation.SimulatedNode;
@@ -51,6 +52,24 @@ public final class UserService {
                     + "; check that its dependencies are on --class-path and that it was built for Java "
                     + Runtime.version().feature() + " or older");
         }
+    }
+
+    /**
+     * Loads the invariants that the class {@code owner} declares for the class {@code service}.
+     *
+     * @throws ClassNotFoundException if one of the classes does not exist
+     * @throws IllegalArgumentException if there are no such invariants
+     */
+    public static Invariants<?> invariants(String owner, String service, ClassLoader loader)
+            throws ClassNotFoundException {
+        var declared = Invariants.declaredBy(ClassNames.load(owner, loader))
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "the class needs a static method invariants() that returns " + Invariants.class.getName()));
+        if (!declared.serviceClass().isAssignableFrom(ClassNames.load(service, loader))) {
+            throw new IllegalArgumentException(
+                    "its invariants are for " + declared.serviceClass().getName() + ", but the service is " + service);
+        }
+        return declared;
     }
 
     /**

@@ -2,6 +2,8 @@ package dev.gyre.workloads.simulate;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.UnreadSettings;
+import dev.gyre.core.inspection.ServiceInspection;
+import dev.gyre.core.simulation.Invariants;
 import dev.gyre.core.simulation.StepBudget;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,6 +15,7 @@ import java.util.function.LongConsumer;
  * @param payloads the type of its messages
  * @param factory creates the service of each node; may be called from several threads concurrently
  * @param arguments the arguments in each node's context
+ * @param invariants the invariants to check besides those that the service's class declares
  * @param stepBudget the number of steps at one instant, or of waiting steps, beyond which a run counts as a livelock
  * @param beforeEachRun called with the seed before the nodes of a run start
  */
@@ -20,6 +23,7 @@ public record Program<M, S>(
         Class<M> payloads,
         ServiceFactory<M, S> factory,
         List<String> arguments,
+        List<Invariants<?>> invariants,
         int stepBudget,
         LongConsumer beforeEachRun) {
     /** Copies the arguments. */
@@ -29,7 +33,7 @@ public record Program<M, S>(
 
     /** Creates a program with the default step budget. */
     public Program(Class<M> payloads, ServiceFactory<M, S> factory, List<String> arguments) {
-        this(payloads, factory, arguments, StepBudget.DEFAULT_STEPS, seed -> {});
+        this(payloads, factory, arguments, List.of(), StepBudget.DEFAULT_STEPS, seed -> {});
     }
 
     /** Creates a program without arguments. */
@@ -37,14 +41,19 @@ public record Program<M, S>(
         this(payloads, factory, List.of());
     }
 
-    /** Returns this program with nodes that report the library's flags that nothing reads, on each start. */
-    public Program<M, S> checkingArguments(Consumer<String> warnings) {
-        return new Program<>(
-                payloads, UnreadSettings.checking(arguments, factory, warnings), arguments, stepBudget, beforeEachRun);
+    /** Returns this program with nodes that report unread flags and problems in their code, on each start. */
+    public Program<M, S> reportingWarnings(Consumer<String> warnings) {
+        var checked = UnreadSettings.checking(arguments, ServiceInspection.checking(factory, warnings), warnings);
+        return new Program<>(payloads, checked, arguments, invariants, stepBudget, beforeEachRun);
+    }
+
+    /** Returns this program with other invariants. */
+    public Program<M, S> withInvariants(List<Invariants<?>> checked) {
+        return new Program<>(payloads, factory, arguments, List.copyOf(checked), stepBudget, beforeEachRun);
     }
 
     /** Returns this program with another step budget. */
     public Program<M, S> withStepBudget(int steps) {
-        return new Program<>(payloads, factory, arguments, steps, beforeEachRun);
+        return new Program<>(payloads, factory, arguments, invariants, steps, beforeEachRun);
     }
 }

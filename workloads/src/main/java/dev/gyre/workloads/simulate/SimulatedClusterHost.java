@@ -2,6 +2,7 @@ package dev.gyre.workloads.simulate;
 
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.Edition;
+import dev.gyre.core.simulation.InvariantChecker;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.ReplicaComparison;
 import dev.gyre.core.simulation.SimulatedNode;
@@ -26,6 +27,7 @@ final class SimulatedClusterHost implements ClusterHost {
     private final Timeline timeline;
     private final Map<String, SimulatedNode<?, ?>> nodes = new LinkedHashMap<>();
     private final ReplicaComparison replicas;
+    private final InvariantChecker invariants;
     private final Sometimes sometimes = new Sometimes();
     private Consumer<NodeEvent> events = event -> {};
     private Consumer<SimulatedNode<?, ?>> steps = node -> {};
@@ -36,6 +38,7 @@ final class SimulatedClusterHost implements ClusterHost {
         this.plan = plan;
         this.timeline = timeline;
         this.replicas = replicas;
+        this.invariants = new InvariantChecker(timeline, program.invariants());
     }
 
     /** Returns the {@code sometimes} assertions that the nodes have made. */
@@ -106,6 +109,7 @@ final class SimulatedClusterHost implements ClusterHost {
 
         @Override
         public void stepped(SimulatedNode<?, ?> node) {
+            invariants.check(node).ifPresent(broken -> failed(node.id(), broken));
             steps.accept(node);
         }
 

@@ -30,10 +30,12 @@ final class StackTraces {
                 node, "threw " + causes.getFirst() + place(frames), failure.getClass().getName() + place(frames), addsNothing ? List.of() : lines(heading, frames));
     }
 
-    /** Returns the event for a node that called {@link System#exit}. */
+    /** Returns the event for a node whose step will never return. */
     static NodeEvent.Ended exited(ExitGuard.Exit exit) {
-        return new NodeEvent.Ended(
-                exit.node(), "called System.exit" + place(exit.stack()), "System.exit" + place(exit.stack()), lines("System.exit", exit.stack()));
+        var cause = exit.isEndless() ? "endless step" : "System.exit";
+        var place = place(exit.stack());
+        var stack = lines(exit.isEndless() ? exit.advice() : cause, exit.stack());
+        return new NodeEvent.Ended(exit.node(), exit.what() + place, cause + place, stack);
     }
 
     /** Returns the innermost place, such as {@code " at Echo.java:17"}, or an empty string. */

@@ -41,9 +41,10 @@ public final class WorkloadSubject implements Subject<Outcome> {
                         cluster.payloads(),
                         cluster.factory(),
                         cluster.arguments(),
+                        cluster.invariants(),
                         cluster.stepBudget(),
                         cluster.beforeEachRun())
-                .checkingArguments(warnings::add);
+                .reportingWarnings(warnings::add);
         this.replayCommand = cluster.replayCommand();
     }
 
