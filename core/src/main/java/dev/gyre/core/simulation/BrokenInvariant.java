@@ -22,7 +22,7 @@ public final class BrokenInvariant extends AssertionError {
     private final long atNanos;
 
     BrokenInvariant(String invariant, List<String> nodes, long atNanos, String detail, @Nullable Throwable cause) {
-        super("the invariant \"" + invariant + "\" broke at " + Wording.time(atNanos) + " " + detail, cause);
+        super("The invariant \"" + invariant + "\" broke at " + Wording.time(atNanos) + " " + detail, cause);
         this.invariant = invariant;
         this.nodes = nodes.toArray(String[]::new);
         this.atNanos = atNanos;

@@ -27,7 +27,7 @@ class InvariantsTest {
         }
         assertThat(failureOf(nodes).atNanos()).isEqualTo(2_000_000);
         assertThat(failureOf(nodes))
-                .hasMessage("the invariant \"low term\" broke at 0.002000 s in a step of n0 (handled cue from c1):"
+                .hasMessage("The invariant \"low term\" broke at 0.002000 s in a step of n0 (handled cue from c1):"
                         + " it is false for {log=0 elements, term=2}");
     }
 

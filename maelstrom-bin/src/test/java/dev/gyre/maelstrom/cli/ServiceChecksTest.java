@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that invariants and warnings reach the command line, scenarios and workloads. */
 class ServiceChecksTest extends CommandLineTest {
     private static final String SIMULATE = "simulate -w echo --node-count 1 --time-limit 4 --seeds 1 --no-variation"
-            + " --no-shrink --no-second-jvm --service ";
+            + " --no-shrink --service ";
     private static final String COUNTING = SIMULATE + CountingEcho.class.getName();
     private static final String STRICT = " --invariants " + CountingEcho.Strict.class.getName();
 

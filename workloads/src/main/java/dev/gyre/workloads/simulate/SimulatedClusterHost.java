@@ -10,6 +10,7 @@ import dev.gyre.core.simulation.Sometimes;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.workloads.engine.ClusterHost;
 import dev.gyre.workloads.engine.NodeEvent;
+import dev.gyre.workloads.engine.RunFailure;
 import dev.gyre.workloads.engine.RunPlan;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ final class SimulatedClusterHost implements ClusterHost {
     private final InvariantChecker invariants;
     private final Sometimes sometimes = new Sometimes();
     private Consumer<NodeEvent> events = event -> {};
+    private Consumer<RunFailure> failures = failure -> {};
     private Consumer<SimulatedNode<?, ?>> steps = node -> {};
     private long firedFaultPoints;
 
@@ -46,8 +48,9 @@ final class SimulatedClusterHost implements ClusterHost {
         return sometimes;
     }
 
-    /** Sets the receiver of node events. */
-    void connect(Consumer<NodeEvent> newEvents) {
+    /** Sets the receivers of node events and of broken invariants. */
+    void connect(Consumer<NodeEvent> newEvents, Consumer<RunFailure> newFailures) {
+        failures = newFailures;
         events = newEvents;
     }
 
@@ -109,7 +112,7 @@ final class SimulatedClusterHost implements ClusterHost {
 
         @Override
         public void stepped(SimulatedNode<?, ?> node) {
-            invariants.check(node).ifPresent(broken -> failed(node.id(), broken));
+            invariants.check(node).map(StackTraces::broke).ifPresent(failures);
             steps.accept(node);
         }
 

@@ -92,7 +92,7 @@ public final class Simulator {
         controls.schedule.ifPresent(run::follow);
         run.addListener(budget);
         transcript.ifPresent(run::addListener);
-        host.connect(run::accept);
+        host.connect(run::accept, run::abort);
         Supplier<Simulated<I, O>> result = () -> new Simulated<>(
                 run.result(), timeline.nowNanos(), run.traceHash(), run.schedule(), host.sometimes(), transcript);
 

@@ -1,11 +1,14 @@
 package dev.gyre.workloads.simulate;
 
+import dev.gyre.core.simulation.BrokenInvariant;
 import dev.gyre.core.simulation.ExitGuard;
 import dev.gyre.core.simulation.UserFrames;
 import dev.gyre.workloads.engine.NodeEvent;
+import dev.gyre.workloads.engine.RunFailure;
 import dev.gyre.workloads.text.Phrases;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Formats the stack traces of simulated nodes, without the frames of the JDK and the simulator. */
@@ -28,6 +31,18 @@ final class StackTraces {
         boolean addsNothing = frames.isEmpty() && causes.size() == 1;
         return new NodeEvent.Ended(
                 node, "threw " + causes.getFirst() + place(frames), failure.getClass().getName() + place(frames), addsNothing ? List.of() : lines(heading, frames));
+    }
+
+    /** Returns the failure for a broken invariant, with the frames of its function if that threw. */
+    static RunFailure broke(BrokenInvariant broken) {
+        return new RunFailure(
+                RunFailure.Kind.BROKEN_INVARIANT,
+                broken.invariant(),
+                broken.nodes().getFirst(),
+                String.valueOf(broken.getMessage()),
+                Optional.empty(),
+                List.of(),
+                lines("", UserFrames.of(broken)));
     }
 
     /** Returns the event for a node whose step will never return. */
