@@ -11,6 +11,7 @@ import dev.gyre.core.StorageException.Kind;
 import dev.gyre.core.StorageFile;
 import dev.gyre.core.disk.DiskError;
 import java.io.IOException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -36,7 +37,8 @@ import org.slf4j.LoggerFactory;
  * files and folders are accessible to their owner only.
  *
  * <p>Once a sync has failed, all later syncs fail too. An operating system may discard pages that it could not write,
- * so a later success would not mean that the data is durable.
+ * so a later success would not mean that the data is durable. For the same reason, the files are written again and
+ * synced when the folder is next opened.
  *
  * <p>This class may be used only on the node's thread. The syncs themselves run on an executor that the host chooses.
  *
@@ -71,6 +73,12 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
         this.lock = lock(folder);
         this.openFiles = new OpenFiles(folder);
         openFiles.add(LOCK);
+        try {
+            FailedSyncMark.repair(folder);
+        } catch (IOException e) {
+            close();
+            throw failure(folder, "had a failed sync, and its disk still cannot store its files", e);
+        }
     }
 
     /**
@@ -268,7 +276,22 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
             return new Outcome.Ok<>(new Synced());
         } catch (IOException e) {
             hasFailed = true;
+            if (!(e instanceof ClosedChannelException)) { // a close or an interrupt, not an error of the disk
+                markFailedSync();
+            }
             return unknown(what + " could not be synced, so data written since the last sync may be lost: " + e);
+        }
+    }
+
+    private void markFailedSync() {
+        try {
+            FailedSyncMark.set(folder);
+        } catch (IOException e) {
+            log.error(
+                    "The failed sync cannot be recorded in {}: {}. Mount its file system again before restarting the"
+                            + " node, which could otherwise read data that is not on the disk",
+                    folder,
+                    e.toString());
         }
     }
 

@@ -85,8 +85,16 @@ final class SimulatedDisk {
         return mount(incarnation);
     }
 
-    /** Returns the view of the disk for one incarnation of the node. */
+    /**
+     * Returns the view of the disk for one incarnation of the node. If a sync has failed since the last power loss,
+     * all that is visible first becomes durable, as on a real host.
+     */
     Storage mount(Incarnation incarnation) {
+        if (hasSyncFailed) {
+            hasSyncFailed = false;
+            visible.values().forEach(SimulatedFileContents::rewrite);
+            settleNames(namesSettled + unsynced.size(), () -> true);
+        }
         return new Mount(incarnation);
     }
 
@@ -144,9 +152,9 @@ final class SimulatedDisk {
 
     /**
      * Simulates the end of the process on a machine that keeps running. Each sync in progress may take effect. Other
-     * changes stay visible and unsynced, because a host syncs nothing in a folder that it opens.
+     * changes stay visible and unsynced, because a host normally syncs nothing in a folder that it opens.
      *
-     * <p>As on Linux, data whose sync has failed stays visible too, and becomes durable only if it is written again. A
+     * <p>As on Linux, data whose sync has failed stays visible too, and is at risk until the node starts again. A
      * failed sync of the folder aborts the journal, so the file system is mounted again and loses its cache.
      */
     void killProcess() {

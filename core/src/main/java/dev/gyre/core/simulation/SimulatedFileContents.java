@@ -77,6 +77,13 @@ final class SimulatedFileContents {
         settle(mark, change -> resolveRandomly(change, random));
     }
 
+    /** Makes the visible version durable, including changes whose sync has failed. */
+    void rewrite() {
+        settle(mark(), change -> {});
+        durable.truncate(0);
+        durable.write(0, visible.array, 0, visible.size);
+    }
+
     /** Simulates a power loss: resolves the unsynced changes according to {@code fate}, and discards the cache. */
     void crash(Fate fate, RandomGenerator random) {
         switch (fate) {

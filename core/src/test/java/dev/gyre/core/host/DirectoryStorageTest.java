@@ -16,9 +16,11 @@ import java.net.URLClassLoader;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -198,6 +200,36 @@ class DirectoryStorageTest {
                             Outcome.Unknown.class,
                             outcome -> assertThat(outcome.toString()).contains("an earlier sync failed"));
         }
+    }
+
+    @Test
+    void onlyTheFirstStartAfterAFailedSyncWritesTheFilesAgain() throws IOException {
+        var bytes = new byte[1_500_000];
+        new Random(1).nextBytes(bytes);
+        try (var storage = open();
+                var file = storage.open("draft")) {
+            file.append(ByteBuffer.wrap(bytes));
+            var unused = storage.outcome(folder, () -> {
+                throw new IOException("Input/output error");
+            });
+            storage.rename("draft", "log");
+            assertThat(storage.list()).containsExactly("log");
+        }
+        var log = folder.resolve("n1/log");
+        for (boolean isFirst : List.of(true, false)) {
+            Files.setLastModifiedTime(log, FileTime.fromMillis(0));
+            open().close();
+            assertThat(Files.getLastModifiedTime(log).toMillis() > 0).isEqualTo(isFirst);
+            assertThat(Files.readAllBytes(log)).isEqualTo(bytes);
+        }
+    }
+
+    @Test
+    void failedRepairRefusesTheStartAndFreesTheFolder() throws IOException {
+        var obstacle = Files.createDirectories(folder.resolve("n1").resolve(FailedSyncMark.NAME).resolve("inner"));
+        assertThatThrownBy(this::open).isInstanceOf(StorageException.class);
+        Files.delete(obstacle);
+        open().close();
     }
 
     @Test

@@ -48,6 +48,19 @@ class NodeFaultsTest {
     }
 
     @Test
+    void dataThatASuccessorReadsAfterAFailedSyncIsDurable() {
+        assertThat(termsAfter(node -> {
+            node.failSyncs(true);
+            nodes.step(node, it -> it.context.storage().open("term").sync().whenDone(outcome -> {}));
+            nodes.runMillis(100);
+            node.killProcess();
+            node.mendDisk();
+            node.start();
+            node.crash();
+        })).containsOnly(1L);
+    }
+
+    @Test
     void syncsOfAKilledProcessMayTakeEffect() {
         var unsynced = new ArrayList<Boolean>();
         termsAfter(node -> {
