@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A file of a {@link DirectoryStorage}. The size is cached to save a system call. */
 final class DirectoryStorageFile implements ForceableFile {
@@ -15,7 +16,11 @@ final class DirectoryStorageFile implements ForceableFile {
     private final Path path;
     private final FileChannel channel;
     private final OpenFiles.Entry entry;
-    private long size;
+    private final AtomicLong size;
+ private boolean isClosed;
+
+    /** The syncs in progress, for which the channel stays open. One that failed would make all later ones fail. */
+    private int openSyncs;
 
     DirectoryStorageFile(DirectoryStorage storage, Path path, FileChannel channel, OpenFiles.Entry entry)
             throws IOException {
@@ -23,7 +28,8 @@ final class DirectoryStorageFile implements ForceableFile {
         this.path = path;
         this.channel = channel;
         this.entry = entry;
-        this.size = channel.size();
+        this.size = entry.size();
+ size.accumulateAndGet(channel.size(), Math::max);
     }
 
     @Override
@@ -33,7 +39,7 @@ final class DirectoryStorageFile implements ForceableFile {
 
     @Override
     public long size() {
-        return size;
+        return size.get();
     }
 
     @Override
@@ -43,7 +49,7 @@ final class DirectoryStorageFile implements ForceableFile {
         try {
             while (bytes.hasRemaining()) {
                 at += channel.write(bytes, at);
-                size = Math.max(size, at);
+                size.accumulateAndGet(at, Math::max);
             }
         } catch (IOException e) {
             throw DirectoryStorage.failure(path, "cannot be written at offset " + at, e);
@@ -71,14 +77,14 @@ final class DirectoryStorageFile implements ForceableFile {
         checkRange(newSize);
         try {
             channel.truncate(newSize);
-            size = newSize;
+            size.set(newSize);
         } catch (IOException e) {
             throw DirectoryStorage.failure(path, "cannot be truncated to " + newSize + " bytes", e);
         }
     }
 
     private void checkRange(long position) {
-        if (position < 0 || position > size) {
+        if (position < 0 || position > size()) {
             throw new IllegalArgumentException(
                     "position " + position + " is outside " + path + ", which has " + size + " bytes");
         }
@@ -86,7 +92,13 @@ final class DirectoryStorageFile implements ForceableFile {
 
     @Override
     public Promise<Storage.Synced> sync() {
-        return storage.sync(path, () -> channel.force(false));
+        openSyncs++;
+ var synced = storage.sync(path, () -> channel.force(false));
+ synced.whenDone(outcome -> {
+ openSyncs--;
+ closeChannelIfUnused();
+});
+ return synced;
     }
 
     @Override
@@ -96,8 +108,18 @@ final class DirectoryStorageFile implements ForceableFile {
 
     @Override
     public void close() {
-        storage.closed(entry);
-        try {
+        if (!isClosed) {
+ isClosed = true;
+ storage.closed(entry);
+ closeChannelIfUnused();
+}
+}
+
+private void closeChannelIfUnused() {
+ if (!isClosed || openSyncs > 0) {
+ return;
+}
+try {
             channel.close();
         } catch (IOException e) {
             throw DirectoryStorage.failure(path, "cannot be closed", e);

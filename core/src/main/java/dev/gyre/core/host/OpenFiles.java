@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The names under which a node has files open, for noticing that someone else has deleted or replaced one. The node
@@ -16,15 +18,27 @@ final class OpenFiles {
     private final Path folder;
     private final Map<String, Entry> entries = new ConcurrentSkipListMap<>();
 
+    /** The openings of each file by its identity, which a rename does not change. */
+    private final Map<Object, Openings> openings = new ConcurrentHashMap<>();
+
+    private record Openings(int count, AtomicLong size) {}
+
     /** One opening of a file. Entries are compared by identity. */
     static final class Entry {
         private final String name;
         private final Optional<Object> key;
+private final AtomicLong size;
 
-        private Entry(String name, Optional<Object> key) {
+        private Entry(String name, Optional<Object> key, AtomicLong size) {
             this.name = name;
             this.key = key;
-        }
+ this.size = size;
+}
+
+/** Returns the cached size, which all openings of the file share. */
+AtomicLong size() {
+ return size;
+}
     }
 
     OpenFiles(Path folder) {
@@ -32,7 +46,10 @@ final class OpenFiles {
     }
 
     Entry add(String name) {
-        var entry = new Entry(name, keyOf(name));
+        var key = keyOf(name);
+ var first = new Openings(1, new AtomicLong());
+ var all = key.map(file -> openings.merge(file, first, (others, one) -> new Openings(others.count + 1, others.size)));
+ var entry = new Entry(name, key, all.orElse(first).size);
         entries.put(name, entry);
         return entry;
     }
@@ -43,6 +60,7 @@ final class OpenFiles {
 
     void remove(Entry entry) {
         entries.remove(entry.name, entry);
+ entry.key.ifPresent(key -> openings.computeIfPresent(key, (file, all) -> all.count == 1 ? null : new Openings(all.count - 1, all.size)));
     }
 
     /** Returns an open file whose name is gone, or now belongs to another file. */

@@ -45,6 +45,33 @@ class DirectoryStorageTest {
         open().close();
     }
 
+    @Test
+    void handlesOfOneFileSeeEachOthersWritesEvenAfterARename() {
+        try (var storage = open(); var first = storage.open("a")) {
+            storage.rename("a", "b");
+            try (var second = storage.open("b")) {
+                first.append(ByteBuffer.wrap(new byte[] {1}));
+                second.append(ByteBuffer.wrap(new byte[] {2}));
+            }
+            assertThat(first.size()).isEqualTo(2);
+        }
+        assertThat(folder.resolve("n1/b")).hasBinaryContent(new byte[] {1, 2});
+    }
+
+    @Test
+    void syncSucceedsAlthoughItsFileIsClosedMeanwhile() {
+        var syncs = new ArrayList<Runnable>();
+        try (var storage = new DirectoryStorage(folder, syncs::add, Runnable::run)) {
+            var file = storage.open("a");
+            var synced = file.sync();
+            file.close();
+            syncs.forEach(Runnable::run);
+
+            assertThat(synced.outcome()).isInstanceOf(Outcome.Ok.class);
+            assertThatThrownBy(() -> file.append(ByteBuffer.allocate(1))).isInstanceOf(StorageException.class);
+        }
+    }
+
     /** A process that exits with 0 if it could lock the folder, and with 1 if it was refused. */
     static final class Other {
         public static void main(String[] arguments) {
