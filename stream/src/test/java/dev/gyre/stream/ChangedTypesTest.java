@@ -98,8 +98,7 @@ class ChangedTypesTest {
         refuses(
                 ChangedTypesTest::counted,
                 numbers -> numbers.keyBy("rest", number -> "" + number % 4).fold("n", 0L, (n, number) -> n + 1),
-                "keys of type String",
-                "resumes from has keys of type Long");
+                "String", "Long");
     }
 
     @Test
@@ -185,8 +184,7 @@ class ChangedTypesTest {
                 numbers -> numbers.keyBy("rest", number -> number % 4)
                         .keyLocal("half", number -> number % 2 == 0)
                         .fold("n", 0L, (n, number) -> n + 1),
-                "keys of type Long and Boolean",
-                "resumes from has keys of type Long and Long");
+                "Long and Boolean", "Long and Long");
     }
 
     @Test

@@ -158,7 +158,7 @@ class ClusterProgramsTest {
                         .sink("out", Sinks.forEach(state -> {})));
 
         assertThatThrownBy(new ClusterScript(1, node -> job)::play)
-                .hasStackTraceContaining("\"state\" has state that cannot be stored");
+                .hasStackTraceContaining("\"state\"").hasStackTraceContaining("flow.types(");
     }
 
     @Test

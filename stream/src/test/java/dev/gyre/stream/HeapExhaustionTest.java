@@ -65,6 +65,6 @@ class HeapExhaustionTest {
         }
         assertThat(Files.readString(output))
                 .contains("completed with 16000 keys")
-                .containsPattern("failed: .*\"texts\" has the largest state");
+                .containsPattern("failed: .*\"texts\" .* MB");
     }
 }

@@ -152,7 +152,7 @@ class JobSettingsTest {
         "--job-snapshot-interval 500, --job-snapshot-interval must be",
         "--data-dir:data, --data-dir=VALUE",
         "--job-snapshots bucket/prefix, s3://bucket/prefix",
-        "--job-snapshots s3://key:secret@bucket, must not contain credentials",
+        "--job-snapshots s3://key:secret@bucket, AWS_ACCESS_KEY_ID",
         "--job-snapshots gs://bucket, must begin with s3://",
         "--job-state disk, --job-state: invalid state storage",
         "--data_dir data, did you mean --data-dir?",

@@ -330,7 +330,7 @@ class SideInputExamplesTest {
                             .process("x", limits, (order, current, context) -> {})
                             .values();
                 }))
-                .hasMessageContaining("the records of \"limits\" have no timestamps");
+                .hasMessageContainingAll("\"limits\"", "assignTimestamps(");
         assertThatThrownBy(() -> SimulatedCalls.answerAfter(Duration.ZERO, () -> 1))
                 .hasMessageContaining("start it in the function of mapAsync");
     }

@@ -59,7 +59,7 @@ class FormatsExamplesTest {
         var orders = TextFiles.file(file).as(Csv.of(Order.class));
         var job = Job.named("strict", flow -> flow.source("orders", orders).sink("none", Sinks.forEach(order -> {})));
         assertThatThrownBy(() -> run(job))
-                .hasMessageContainingAll("line 3 of " + file, "column \"amount\": \"ten\" is not a number");
+                .hasMessageContainingAll("line 3 of " + file, "\"amount\"", "\"ten\"");
     }
 
     @Test

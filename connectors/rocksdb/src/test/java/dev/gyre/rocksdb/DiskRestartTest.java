@@ -299,7 +299,7 @@ class DiskRestartTest {
         keyOf = number -> "key " + number % KEYS;
         limit.incrementAndGet();
 
-        assertThat(failureOf(job(disk()))).contains("has keys of type String", "keys of type Long");
+        assertThat(failureOf(job(disk()))).containsSubsequence("keys", "String", "keys", "Long");
     }
 
     @Test

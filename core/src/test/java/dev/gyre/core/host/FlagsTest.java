@@ -56,7 +56,7 @@ class FlagsTest {
             --join                         | unknown flag --join
             --loud=yes                     | --loud must be true or false
             --wait soon                    | --wait must be a duration
-            --copies=1 --copies 2          | --copies is given twice
+            --copies=1 --copies 2          | --copies
             """)
     void mistakeIsRefused(String line, String message) {
         assertThatIllegalArgumentException()

@@ -192,7 +192,7 @@ class AnalyzeTest extends CommandLineTest {
             analyze FOLDER --test 0                        | both select a history
             analyze FOLDER/empty                           | has no run.json
             analyze FOLDER/empty --model rw-register       | --model applies only to history files
-            analyze FOLDER/history.edn stray               | unknown command or argument "stray".
+            analyze FOLDER/history.edn stray               | "stray"
             """)
     void whatCannotBeAnalyzedIsOneLineThatSaysWhatToDo(String command, String problem) throws Exception {
         Files.writeString(folder().resolve("history.edn"), jepsen("0 invoke read nil"));

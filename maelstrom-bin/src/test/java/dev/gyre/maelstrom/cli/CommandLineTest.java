@@ -1,5 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import dev.gyre.workloads.json.Json;
 import java.nio.file.Files;
@@ -56,6 +58,11 @@ abstract class CommandLineTest {
 String result(String pointer) {
 var file = store().resolve("latest/results.json");
 return assertDoesNotThrow(() -> Json.parse(Files.readString(file))).at(pointer).asText();
+}
+
+/** Returns a pattern for the end of the line that counts the nodes, faults and operations of a shrunk run. */
+static String shrunkTo(int... counts) {
+return IntStream.of(counts).mapToObj(count -> " " + count + " [^\\d\n]+").collect(Collectors.joining()) + ":\\s*";
 }
 
 /** Replays a stored run that has failed, and checks that it fails again with the same history. */

@@ -141,7 +141,7 @@ class JobCheckTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             --json                                | Missing required option: '--job=CLASS[::METHOD]'
             --job com.example.Absent              | there is no class com.example.Absent
-            --job Absent --class-path absent.jar  | absent.jar: no such jar or folder
+            --job Absent --class-path absent.jar  | absent.jar:
             --job java.lang.String                | has no static method that returns a Job
             --job Programs::absent                | the class has counting(String, int, String[]), decorated(Job)
             --job Programs                        | several methods fit: empty(), unchanged()

@@ -128,7 +128,7 @@ class ProcessRunTest {
         // On a slow machine a node may be starting most of the time; that one served shows in its file.
         assertThat(List.of("n0", "n1", "n2"))
                 .map(node ->
-                        folder.resolve("store/latest/node-data").resolve(node).resolve("elements"))
+                        folder.resolve("store/latest/node-data").resolve(node).resolve("elements.log"))
                 .anySatisfy(file -> assertThat(file).isNotEmptyFile());
     }
 

@@ -23,7 +23,7 @@ class ShrinkCommandTest extends CommandLineTest {
         assertThat(command(FAILING)).isOne();
         var shrunk = latest().resolve("shrunk");
         assertThat(out())
-                .contains("to 1 node, 0 faults and 1 operation:\n►")
+                .containsPattern(shrunkTo(1, 0, 1) + "►")
                 .contains("\nmaelstrom replay " + shrunk + "\n");
 
         assertFailureReplays(shrunk);

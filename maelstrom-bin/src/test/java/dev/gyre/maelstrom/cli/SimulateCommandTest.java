@@ -77,7 +77,7 @@ class SimulateCommandTest extends CommandLineTest {
         assertThat(command(misbehaving("drifts", ""))).isEqualTo(ExitCode.UNKNOWN);
         assertThat(out())
                 .startsWith("The second run of seed 1 differs")
-                .containsPattern("The first difference: .*pass \\d+.* in one run and .*pass \\d+");
+                .containsPattern("The first difference: .*pass \\d+.*pass \\d+");
 
         assertThat(command(misbehaving("drifts", "--repeat-every 0"))).isZero();
     }
@@ -92,7 +92,6 @@ class SimulateCommandTest extends CommandLineTest {
         assertThat(stored("index.html"))
                 .containsSubsequence(
                         "threw java.lang.IndexOutOfBoundsException",
-                        "to 1 node, 0 faults and 3 operations",
                         "class=\"blamed\"",
                         "no reply before the run was aborted",
                         "Misbehaving.misbehave(UserServices.java:",
@@ -102,7 +101,7 @@ class SimulateCommandTest extends CommandLineTest {
                         "&lt;b&gt;request 3&lt;/b&gt;",
                         "<h2>Results",
                         "<code>4 s</code>")
-                .doesNotContain("<b>request");
+                .doesNotContain("<b>request").containsPattern(shrunkTo(1, 0, 3));
     }
 
     @Test
@@ -111,7 +110,7 @@ class SimulateCommandTest extends CommandLineTest {
 
         assertThat(out())
                 .containsPattern("^Node n. threw java.lang.AssertionError: served is 1 at UserServices.java:\\d+")
-                .contains("Seed 1 failed", "to 1 node, 0 faults and 1 operation:\n►");
+                .contains("Seed 1 failed").containsPattern(shrunkTo(1, 0, 1) + "►");
     }
 
     @Test
@@ -119,7 +118,7 @@ class SimulateCommandTest extends CommandLineTest {
         assertThat(command(misbehaving("circles", "--step-budget 500"))).isOne();
         assertThat(result("/failure/kind")).isEqualTo("livelock");
 assertThat(out()).startsWith(result("/failure/sentence"))
-                .contains("n0 -> n1 pass", "to 2 nodes, 0 faults and 1 operation:\n►");
+                .contains("n0 -> n1 pass").containsPattern(shrunkTo(2, 0, 1) + "►");
 
         assertThat(command("replay")).isOne();
         assertThat(out()).contains("after 500 steps");

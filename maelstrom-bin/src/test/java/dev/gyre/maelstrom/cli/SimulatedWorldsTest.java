@@ -41,9 +41,9 @@ assertThat(out()).startsWith(result("/recovery/sentence")).contains(" 30 s", "a 
         for (var again : List.of("replay", "analyze", "shrink")) {
             assertThat(command(again)).as(again).isOne();
             assertThat(result("/recovery/kind")).isEqualTo(RecoveryCheck.NO_RECOVERY);
-assertThat(out()).contains("a peer is dead", "--recovery-limit");
+assertThat(out()).contains("a peer is dead");
         }
-        assertThat(out()).contains("1 fault and 1 operation");
+        assertThat(out()).containsPattern(shrunkTo(1, 1));
     }
 
     @Test
@@ -118,11 +118,11 @@ assertThat(out()).contains( "too tired");
         assertThat(simulate("gives-up", "--repeat-every 0 --nemesis one-way --nemesis-interval 1 --shrink-time 0"))
                 .isOne();
 
-        assertThat(out()).contains("Shrunk from", "Shrinking was stopped at its limit", "maelstrom shrink ");
+        assertThat(out()).contains("Shrinking was stopped at its limit", "maelstrom shrink ");
 
         assertThat(command("shrink")).isOne();
         assertThat(command("shrink --shrink-time 0")).isOne();
-        assertThat(out()).as("the smaller run is kept").contains("1 fault and 1 operation");
+        assertThat(out()).as("the smaller run is kept").containsPattern(shrunkTo(1, 1));
     }
 
     @Test

@@ -1,17 +1,20 @@
 package dev.gyre.maelstrom.mutants;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
+import java.util.stream.Stream;
+import java.util.HexFormat;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A storage that recomputes the checksum of each broadcast record on reading, which simulates a node that does not
- * verify checksums. Elements are stored incremented by one, so that a hole of zeros is not mistaken for element 0,
- * which clients do add.
+ * A storage that makes the torn lines of a durable log pass their checksums, which simulates a node that does not verify
+ * them. Garbage is read as digits.
  */
 final class TrustingStorage extends TwistedStorage {
-    private static final int RECORD_BYTES = Long.BYTES + Integer.BYTES;
+    private static final int CHECKSUM_CHARS = 8;
 
     TrustingStorage(Storage storage) {
         super(storage);
@@ -21,26 +24,21 @@ final class TrustingStorage extends TwistedStorage {
     protected StorageFile twist(StorageFile file) {
         return new TwistedFile(file) {
             @Override
-            public void write(long position, ByteBuffer bytes) {
-                var records = ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
-                for (int from = 0; from < records.limit(); from += RECORD_BYTES) {
-                    records.putLong(from, records.getLong(from) + 1);
-                }
-                super.write(position, records);
-            }
+public int read(long position, ByteBuffer into) {
+int from = into.position();
+int count = super.read(position, into);
+var text = ISO_8859_1.decode(into.slice(from, into.position() - from)).toString();
+var trusted = Stream.of(text.split("\n", -1)).map(TrustingStorage::trusted).collect(joining("\n"));
+into.put(from, trusted.getBytes(ISO_8859_1));
+return count;
+} }; }
 
-            @Override
-            public int read(long position, ByteBuffer into) {
-                int count = super.read(position, into);
-                if (count == RECORD_BYTES) {
-                    int from = into.position() - RECORD_BYTES;
-                    into.putLong(from, into.getLong(from) - 1);
-                    var crc = new CRC32C();
-                    crc.update(into.slice(from, Long.BYTES));
-                    into.putInt(into.position() - Integer.BYTES, (int) crc.getValue());
-                }
-                return count;
-            }
-        };
-    }
+/** Returns a valid line of the same length, unless the line is too short for a record. */
+private static String trusted(String line) {
+if (line.length() <= CHECKSUM_CHARS + 1) { return line; }
+var body = "\t" + line.substring(CHECKSUM_CHARS + 1).replaceAll("[^\\d\t]|\t$", "9");
+var crc = new CRC32C();
+crc.update(body.getBytes(ISO_8859_1));
+return HexFormat.of().toHexDigits((int) crc.getValue()) + body;
+}
 }

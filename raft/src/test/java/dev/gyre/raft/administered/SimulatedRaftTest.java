@@ -128,8 +128,7 @@ class SimulatedRaftTest {
 
     @Test
     void verifyFindsARandomNumberInTheStateMachineOfASingleNode() {
-        assertThatThrownBy(() -> tickets().nodes(1).verify(1, this::write))
-                .hasMessageContaining("is not deterministic");
+        assertThatThrownBy(() -> tickets().nodes(1).verify(1, this::write)).hasMessageContainingAll("seed 1 ", "n0", "index");
     }
 
     @Test

@@ -16,6 +16,6 @@ class ControlSettingsTest {
         assertThatThrownBy(() -> new ControlSettings(
                                 1, second, second, Optional.of(Duration.ZERO), second, second, second, 1)
                         .check())
-                .hasMessageContaining("snapshot interval must be positive");
+                .hasMessageContainingAll("snapshot", "PT0S");
     }
 }

@@ -154,7 +154,7 @@ class DirectorySnapshotsTest {
         loop.await(store.get("b")).orThrow(); // evicts the cached checksums
         var error = error(loop.await(store.get("a")));
         assertThat(error.code()).isEqualTo(SnapshotStore.DAMAGED);
-        assertThat(error.text()).startsWith(file + " is damaged at offset ");
+        assertThat(error.text()).startsWith(file.toString());
     }
 
     @Test

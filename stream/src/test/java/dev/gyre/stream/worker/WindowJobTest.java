@@ -124,6 +124,6 @@ class WindowJobTest {
                             .with("pairs", Long::sum);
                 }))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("\"pairs\" needs event time, but the records of \"numbers\"");
+                .hasMessageContainingAll("\"pairs\"", "\"numbers\"", "assignTimestamps(");
     }
 }
