@@ -62,7 +62,7 @@ return assertDoesNotThrow(() -> Json.parse(Files.readString(file))).at(pointer).
 
 /** Returns a pattern for the end of the line that counts the nodes, faults and operations of a shrunk run. */
 static String shrunkTo(int... counts) {
-return IntStream.of(counts).mapToObj(count -> " " + count + " [^\\d\n]+").collect(Collectors.joining()) + ":\\s*";
+return IntStream.of(counts).mapToObj(count -> " " + count + " [^\\d\n<]+").collect(Collectors.joining()) + "[\n<]";
 }
 
 /** Replays a stored run that has failed, and checks that it fails again with the same history. */

@@ -54,7 +54,7 @@ class NodeCommandTest extends CommandLineTest {
     @CsvSource(delimiter = '|', textBlock = """
             --bin FOLDER/plain.jar                              | no Main-Class in its manifest; add one, or name the node's class instead: --service CLASS
             --bin FOLDER/text.jar                               | is not a valid jar
-            --bin FOLDER/missing.jar                            | there is no such file
+            --bin FOLDER/missing.jar                            | missing.jar:
             --bin java -- -cp target/classes app.Node           | to test a Java node, use --service CLASS --class-path
             --bin JAVA -- -cp my/classes:my/lib/* app.Node      | -cp my/classes:my/lib/* is relative, but nodes run in
             --bin sh                                            | the PATH is not searched; if you mean /

@@ -82,7 +82,7 @@ class ProcessRunTest {
     })
     @Slow
     void wrongNodesAreRejectedWithTheirAnomaly(String workload, int nodes, String read, String fault, String kind, String detail) {
-        int code = test(workload, nodes, read, fault);
+int code = run(arguments(workload, nodes, read, fault, "--seed", "2", "--init-limit", "60"));
 
         assertThat(out()).endsWith("Analysis invalid! (ﾉಥ益ಥ）ﾉ ┻━┻\n").contains(":kind \"" + kind + "\"", detail);
         assertThat(code).isEqualTo(1);

@@ -118,7 +118,7 @@ class ReplayTest extends CommandLineTest {
             {"command":"dance"}                           | names the command "dance", which cannot be replayed
             {"command":"test","flags":[1]}                | "flags" must contain only strings
             {"command":"test","flags":["--bins","x"]}     | contains flags that this version does not support
-            {"command":"test","flags":["--bin","/nowhere/x"]} | there is no such file
+            {"command":"test","flags":["--bin","/nowhere/x"]} | --bin /nowhere/x:
             {"command":"simulate","flags":["--bin","echos"]}  | Did you mean echo?
             """)
     void runThatCannotBeReadIsOneLineThatSaysWhatToDo(String text, String problem) throws Exception {

@@ -23,7 +23,15 @@ final class TrustingStorage extends TwistedStorage {
     @Override
     protected StorageFile twist(StorageFile file) {
         return new TwistedFile(file) {
-            @Override
+            /** Writes the last byte separately, because a single short write is rarely torn. */
+@Override
+public void write(long position, ByteBuffer bytes) {
+int head = bytes.remaining() - 1;
+super.write(position, bytes.slice(bytes.position(), head));
+super.write(position + head, bytes.position(bytes.position() + head));
+}
+
+@Override
 public int read(long position, ByteBuffer into) {
 int from = into.position();
 int count = super.read(position, into);

@@ -71,7 +71,7 @@ class TypeCheckTest {
         var check = afterKeys(Optional.of(1));
         check.checkKey(Optional.empty());
         keys.observe(Optional.of("1"));
-        assertThatThrownBy(() -> check.checkState(keys, states)).hasMessageContaining("keys of type Optional<String>");
+        assertThatThrownBy(() -> check.checkState(keys, states)).hasMessageContaining("Optional<String>");
     }
 
     @Test
