@@ -15,6 +15,7 @@ import dev.gyre.raft.HostValue.HostPut;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RaftSettings;
+import dev.gyre.testsupport.FaultMix;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +37,7 @@ import java.util.TreeSet;
 final class GroupChurnRun {
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final List<String> NODES = List.of("n0", "n1", "n2", "n3");
+    private static final Duration CHAOS = Duration.ofSeconds(10);
     private static final Duration PERIOD = Duration.ofMillis(30);
     private static final RaftSettings DEFAULTS = RaftSettings.defaults();
     private static final RaftSettings SETTINGS = new RaftSettings(
@@ -75,24 +77,37 @@ final class GroupChurnRun {
 
     /** Runs the simulation, and returns how often each kind of event happened. */
     Map<String, Long> run(long seed) {
-        NAMES.forEach(name -> generations.put(name, new Generation(NAMES.indexOf(name))));
         // A flipped bit on one member of three, while another has deleted its replica, may really lose an entry.
-        Simulation.<HostMessage, Runnable>of(HostMessage.class, Host::new)
-                .nodes(NODES.size())
-                .faults(EnumSet.complementOf(EnumSet.of(FaultKind.FLIPPED_BIT)))
-                .chaos(Duration.ofSeconds(10))
-                .settle(Duration.ofSeconds(24))
-                .run(seed, this::play);
+        return run(seed, simulation().faults(EnumSet.complementOf(EnumSet.of(FaultKind.FLIPPED_BIT))));
+    }
+
+    void runUnderNemesis(long seed) {
+        run(seed, simulation().nemesis(FaultMix.of(seed).names()));
+    }
+
+    private Map<String, Long> run(long seed, Simulation<HostMessage, Runnable> simulation) {
+        NAMES.forEach(name -> generations.put(name, new Generation(NAMES.indexOf(name))));
+        simulation.run(seed, this::play);
         return counts;
+    }
+
+    private Simulation<HostMessage, Runnable> simulation() {
+        return Simulation.<HostMessage, Runnable>of(HostMessage.class, Host::new)
+                .nodes(NODES.size())
+                .chaos(CHAOS)
+                .settle(Duration.ofSeconds(24));
     }
 
     private void play(SimulationRun<HostMessage> run) {
         run.every(
                 Duration.ofMillis(900),
                 () -> generation(NAMES.get(run.random().nextInt(NAMES.size()))).isDoomed = true);
-        run.after(Duration.ofSeconds(10), () -> isCalm = true);
-        run.after(Duration.ofSeconds(30), () -> {
-            assertThat(isEnding).as("every member serves: %s", problems()).isTrue();
+        // Unlike a delay, a period does not count a long outage.
+        run.every(CHAOS, () -> {
+            isCalm = true;
+            run.after(Duration.ofSeconds(20), () -> {
+                assertThat(isEnding).as("every member serves: %s", problems()).isTrue();
+            });
         });
         run.check(() -> hosts.values().forEach(host -> {
             assertThat(host.node.storage().list())

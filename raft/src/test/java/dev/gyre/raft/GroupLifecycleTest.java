@@ -441,4 +441,11 @@ class GroupLifecycleTest {
                             "interrupted deletions");
         }
     }
+
+    @Test
+    @Sweep(weight = Sweep.DEEP)
+    @Slow
+    void groupsAreAddedStoppedAndDeletedUnderTheNemesis() {
+        Seeds.of(2, 20).forEachInParallel(seed -> new GroupChurnRun().runUnderNemesis(seed));
+    }
 }

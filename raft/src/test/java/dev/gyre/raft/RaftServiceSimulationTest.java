@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.raft.core.Reasons;
 import dev.gyre.raft.proposal.ProposalRouter;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.util.Map;
 import java.util.TreeMap;
@@ -63,5 +64,19 @@ class RaftServiceSimulationTest {
         Seeds.of(1, 10)
                 .forEach(seed -> assertThat(new ServiceRun(seed).run().hash())
                         .isEqualTo(new ServiceRun(seed).run().hash()));
+    }
+
+    @Test
+    @Sweep(weight = Sweep.DEEP)
+    @Slow
+    void guaranteesHoldUnderTheNemesis() {
+        Seeds.of(4, 100).forEachInParallel(seed -> new ServiceRun(seed, ServiceRun.Variant.NEMESIS).run());
+    }
+
+    @Test
+    @Sweep(weight = Sweep.DEEP)
+    @Slow
+    void readsFromLeasesAreCurrentUnderTheNemesis() {
+        Seeds.of(2, 50).forEachInParallel(seed -> new ServiceRun(seed, ServiceRun.Variant.LEASES).run());
     }
 }

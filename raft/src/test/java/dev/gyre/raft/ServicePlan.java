@@ -31,7 +31,8 @@ record ServicePlan(
         int valueBytesMax,
         int burstMax,
         int segmentBytes,
-        int latencyMillis) {
+        int latencyMillis,
+        boolean hasLeases) {
     /** The emphasis of a run. */
     enum Kind {
         /** Leadership is transferred occasionally. */
@@ -74,7 +75,7 @@ record ServicePlan(
         return kind == Kind.CALM ? 1_000 * RETAINED_BYTES : RETAINED_BYTES;
     }
 
-    static ServicePlan draw(long seed) {
+    static ServicePlan draw(long seed, boolean hasLeases) {
         var random = new SplittableRandom(seed);
         var kind = kind(random);
         // What is late under load alone must not pass for lost.
@@ -89,7 +90,8 @@ record ServicePlan(
                 random.nextInt(60),
                 1 + random.nextInt(12),
                 200 + random.nextInt(3_000),
-                1 + random.nextInt(isCalm ? 6 : 12));
+                1 + random.nextInt(isCalm ? 6 : 12),
+                hasLeases);
     }
 
     private static Kind kind(SplittableRandom random) {
@@ -140,7 +142,7 @@ record ServicePlan(
                         ? new Limits(120, 1 << 20, 4, 1 << 20, 1 << 20, 50)
                         : new Limits(120, 300, 4, 500, 4_000, 50),
                 new Compaction(snapshotAfterBytes(), retainedBytes(), 16),
-                OptionalDouble.empty());
+                hasLeases ? OptionalDouble.of(0) : OptionalDouble.empty());
         EntryCodec<HostValue.HostPut> codec = isJson ? EntryCodec.json(HostValue.HostPut.class) : HostValue.BINARY;
         return RaftOptions.of(codec)
                 .named(group)

@@ -12,6 +12,7 @@ import dev.gyre.raft.HostMessage.HostChange;
 import dev.gyre.raft.HostMessage.HostPropose;
 import dev.gyre.raft.HostMessage.HostRead;
 import dev.gyre.raft.HostMessage.HostTransfer;
+import dev.gyre.testsupport.FaultMix;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -39,6 +40,10 @@ final class ServiceRun {
         USUAL,
         /** The extra faults occur too. The pinned seeds and those of the mutants were recorded without them. */
         EXTRA_FAULTS,
+        /** The faults come from the nemesis. */
+        NEMESIS,
+        /** Leaders serve reads from their leases, under those faults of the nemesis that leave the clocks sound. */
+        LEASES,
         /** Bits flip on the disks of nodes, while they run and while they are down. */
         ROT,
         /** Bits flip, and one node dies for good. */
@@ -55,7 +60,7 @@ final class ServiceRun {
         this.seed = seed;
         this.variant = variant;
         this.rots = variant == Variant.ROT || variant == Variant.ROT_AND_DEATH;
-        this.plan = ServicePlan.draw(seed);
+        this.plan = ServicePlan.draw(seed, variant == Variant.LEASES);
         this.world = new ServiceWorld(plan, rots);
     }
 
@@ -65,14 +70,20 @@ final class ServiceRun {
 
     /** Runs the simulation. Call this only once. */
     Report run() {
-        return Simulation.<HostMessage, Runnable>of(HostMessage.class, node -> new GroupHost(node, world))
+        var simulation = Simulation.<HostMessage, Runnable>of(HostMessage.class, node -> new GroupHost(node, world))
                 .nodes(plan.nodes())
                 .latency(Latency.exponential(Duration.ofMillis(plan.latencyMillis())))
                 .faults(faults())
                 .extraFaults(extraFaults())
                 .chaos(CHAOS)
-                .settle(SETTLE)
-                .run(seed, this::play);
+                .settle(SETTLE);
+        boolean isCalm = plan.kind() == ServicePlan.Kind.CALM;
+        if (variant == Variant.NEMESIS && !isCalm) {
+            simulation.nemesis(FaultMix.of(seed).names());
+        } else if (variant == Variant.LEASES && !isCalm) {
+            simulation.nemesis("slow-steps", "kill-process", "pause", "partition", "leader", "reorder");
+        }
+        return simulation.run(seed, this::play);
     }
 
     private Set<FaultKind> faults() {

@@ -75,7 +75,6 @@ final class OfficeLoad {
         if (world.hasMistakes()) {
             superviseHalts();
         }
-        run.after(OfficeRun.CHAOS, this::requireService);
     }
 
     private Duration sometime() {
@@ -194,7 +193,7 @@ final class OfficeLoad {
     }
 
     /** Takes the lease, which shows that commands are served and that timers fire. */
-    private void requireService() {
+    void requireService() {
         if (world.restores() && !isRestored) {
             run.after(RETRY_DELAY, this::requireService);
         } else {

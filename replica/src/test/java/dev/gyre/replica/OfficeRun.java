@@ -13,12 +13,14 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.replica.wire.Answer;
 import dev.gyre.replica.wire.Wire;
+import dev.gyre.testsupport.FaultMix;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -44,12 +46,12 @@ final class OfficeRun {
     record World(List<String> groups, boolean isOnDisk, boolean isPatient, boolean restores, boolean hasMistakes) {
         private static final Pattern COUNT = Pattern.compile("\"count\":\\D*(\\d+)");
 
-        static World of(long seed) {
+        static World of(long seed, boolean hasLongOutage) {
             var random = new SplittableRandom(seed);
             return new World(
                     random.nextInt(4) == 0 ? List.of(Wire.MAIN, "second", "third") : List.of(Wire.MAIN),
                     random.nextBoolean(),
-                    random.nextInt(3) > 0,
+                    random.nextInt(3) > 0 && !hasLongOutage,
                     random.nextBoolean(),
                     random.nextInt(3) == 0);
         }
@@ -70,14 +72,21 @@ final class OfficeRun {
     }
 
     private final long seed;
+    private final Optional<FaultMix> nemesis;
     private final World world;
     private final SortedMap<String, OfficeHistory> histories = new TreeMap<>();
     private final SortedMap<String, SortedMap<String, DiskOffice.Disk>> disksOfNodes = new TreeMap<>();
     private final SortedSet<String> exercised = new TreeSet<>();
 
     OfficeRun(long seed) {
+        this(seed, Optional.empty());
+    }
+
+    /** @param nemesis the faults that replace those of all kinds */
+    OfficeRun(long seed, Optional<FaultMix> nemesis) {
         this.seed = seed;
-        world = World.of(seed);
+        this.nemesis = nemesis;
+        world = World.of(seed, nemesis.equals(Optional.of(FaultMix.LONG_OUTAGE)));
     }
 
     /** Runs the seed, and returns the names of the rare situations that it has reached. */
@@ -92,6 +101,7 @@ final class OfficeRun {
                 .extraFaults(EnumSet.allOf(ExtraFaultKind.class))
                 .chaos(CHAOS)
                 .settle(Duration.ofSeconds(60));
+        nemesis.ifPresent(mix -> simulation.nemesis(mix.names()));
         (world.groups().size() == 1 ? simulation.administration(AdminKind.ALL) : simulation).run(seed, this::play);
         return exercised;
     }
@@ -139,7 +149,11 @@ final class OfficeRun {
                 .map(group -> new OfficeLoad(run, group, world, history(group), exercised))
                 .toList();
         run.observe(new RetryDetector());
-        run.after(CHAOS, () -> finishWhenComplete(run, loads));
+        // Unlike a delay, a period does not count a long outage.
+        run.every(CHAOS, () -> {
+            loads.forEach(OfficeLoad::requireService);
+            finishWhenComplete(run, loads);
+        });
         run.check(() -> {
             loads.forEach(OfficeLoad::check);
             if (world.groups().size() > 1) {

@@ -2,9 +2,12 @@ package dev.gyre.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.testsupport.FaultMix;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
@@ -42,5 +45,12 @@ class ReplicaSweepTest {
                     .allSatisfy((situation, count) ->
                             assertThat(count).as(situation).isGreaterThan(SEEDS.count() / 100));
         }
+    }
+
+    @Test
+    @Sweep(weight = Sweep.DEEP)
+    @Slow
+    void guaranteesHoldUnderTheNemesis() {
+        Seeds.of(4, 100).forEachInParallel(seed -> new OfficeRun(seed, Optional.of(FaultMix.of(seed))).run());
     }
 }

@@ -12,6 +12,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.stream.Machines.Installation;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.MembershipAdminMessage;
+import dev.gyre.testsupport.FaultMix;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -65,20 +67,28 @@ final class ElasticRun {
 
     /** Runs one seed, and adds what has happened in it to {@code counts}. */
     static void run(long seed, Set<FaultKind> faults, Map<String, Long> counts) {
+        run(seed, simulation -> simulation.faults(faults), faults.isEmpty(), counts);
+    }
+
+    static void runUnderNemesis(long seed) {
+        run(seed, simulation -> simulation.nemesis(FaultMix.of(seed).names()), false, new TreeMap<>());
+    }
+
+    private static void run(long seed, Consumer<Simulation<?, ?>> faults, boolean isCalm, Map<String, Long> counts) {
         var elastic = new ElasticRun(seed);
         NumbersJob.runIn(elastic.world);
         FOUNDERS.forEach(node ->
                 elastic.machines.install(node, new Installation(NumbersJob.LEAN, SETTINGS, FOUNDERS, List.of())));
-        Simulation.of(Machines.Command.class, elastic.machines::boot)
+        var simulation = Simulation.of(Machines.Command.class, elastic.machines::boot)
                 .nodes(MACHINES)
                 .latency(Latency.exponential(Duration.ofMillis(1 + seed % 4)))
-                .faults(faults)
                 .chaos(elastic.chaos)
-                .settle(SETTLE)
-                .run(seed, run -> elastic.new Operator(run).begin());
+                .settle(SETTLE);
+        faults.accept(simulation);
+        simulation.run(seed, run -> elastic.new Operator(run).begin());
         var last = Objects.requireNonNull(elastic.completed, () -> "the job is not complete: " + elastic.latest);
         JobAccount.check(elastic.world.shown, elastic.world.records);
-        if (faults.isEmpty()) {
+        if (isCalm) {
             assertThat(last.generation()).as("generations").isLessThanOrEqualTo(1 + elastic.release);
         }
         elastic.world.counts.forEach((what, count) -> counts.merge(what, count, Long::sum));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.util.Map;
 import java.util.Set;
@@ -46,5 +47,12 @@ class ElasticSimulationTest {
     @Sweep
     void nodesComeAndGoWithoutARecovery() {
         sweep(Set.of(), Seeds.of(1, 10).pinned(30));
+    }
+
+    @Test
+    @Sweep(weight = Sweep.DEEP)
+    @Slow
+    void outputIsExactWhileNodesComeAndGoUnderTheNemesis() {
+        Seeds.of(2, 20).forEachInParallel(ElasticRun::runUnderNemesis);
     }
 }

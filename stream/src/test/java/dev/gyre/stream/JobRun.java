@@ -21,6 +21,7 @@ import dev.gyre.stream.snapshot.ReplicatedSnapshots;
 import dev.gyre.stream.snapshot.SnapshotStores;
 import dev.gyre.stream.transport.SmallLinks;
 import dev.gyre.stream.transport.TransportMode;
+import dev.gyre.testsupport.FaultMix;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
@@ -225,6 +226,12 @@ final class JobRun {
     /** Runs one seed with snapshots in the Raft logs, and throws if it fails. */
     static void checkOnRaft(long seed) {
         run(Kind.DIRECT.onRaft(), seed, new TreeMap<>());
+    }
+
+    /** Runs one seed with the faults of the nemesis instead of those of its kind, and throws if it fails. */
+    static void checkUnderNemesis(Kind kind, long seed) {
+        NumbersJob.runIn(new JobWorld(kind.records, kind.pauseMillis));
+        simulation(kind, seed).nemesis(FaultMix.of(seed).names()).run(seed, scenario(kind));
     }
 
     /** Runs one seed, and adds what has happened in it to {@code counts}. */

@@ -70,4 +70,18 @@ class JobSimulationTest {
     void outputIsExactWithSnapshotsThroughRaftUnderAllFaults() {
         sweep(JobRun.Kind.LINKED.onRaft(), Seeds.of(1, 40).pinned(5847));
     }
+
+    @Test
+    @Sweep(weight = Sweep.DEEP)
+    @Slow
+    void outputIsExactUnderTheNemesis() {
+        Seeds.of(2, 20).forEachInParallel(seed -> JobRun.checkUnderNemesis(JobRun.Kind.IN_PIECES, seed));
+    }
+
+    @Test
+    @Sweep(weight = Sweep.DEEP)
+    @Slow
+    void outputIsExactWithSnapshotsThroughRaftUnderTheNemesis() {
+        Seeds.of(1, 20).forEachInParallel(seed -> JobRun.checkUnderNemesis(JobRun.Kind.IN_PIECES.onRaft(), seed));
+    }
 }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.simulation.AdminFault;
 import dev.gyre.core.simulation.AdminPlan;
 import dev.gyre.core.simulation.ExtraFaultKind;
+import dev.gyre.testsupport.FaultMix;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -71,6 +73,16 @@ class AdministrationSweepTest {
                 .forEachInParallel(seed -> StoreSweep.simulation(seed, Store::new)
                         .extraFaults(EnumSet.allOf(ExtraFaultKind.class))
                         .thorough()
+                        .run(seed, StoreSweep::play));
+    }
+
+    @Test
+    @Sweep(weight = Sweep.DEEP)
+    @Slow
+    void guaranteesHoldUnderTheNemesis() {
+        Seeds.of(3, 40)
+                .forEachInParallel(seed -> StoreSweep.simulation(seed, Store::new)
+                        .nemesis(FaultMix.of(seed).names())
                         .run(seed, StoreSweep::play));
     }
 

@@ -7,7 +7,9 @@ import dev.gyre.core.simulation.ExtraFaultKind;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.raft.administered.Store.Msg;
+import dev.gyre.testsupport.FaultMix;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -42,5 +44,17 @@ class DiskStoreSweepTest {
         if (SEEDS.count() >= 16) {
             assertThat(restores.get()).as("checkpoints that were restored").isGreaterThanOrEqualTo(SEEDS.count() / 2);
         }
+    }
+
+    @Test
+    @Sweep(weight = Sweep.DEEP)
+    @Slow
+    void guaranteesHoldUnderTheNemesis() {
+        Seeds.of(2, 40)
+                .forEachInParallel(seed -> Simulation.<Msg, Runnable>of(Msg.class, DiskStore::new)
+                        .nodes(FOUNDERS.get(Math.floorMod(seed, FOUNDERS.size())))
+                        .nemesis(FaultMix.of(seed).names())
+                        .administration(AdminKind.ALL)
+                        .run(seed, StoreSweep::play));
     }
 }

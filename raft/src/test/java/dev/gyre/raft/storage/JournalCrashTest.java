@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
+import dev.gyre.testsupport.FaultMix;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -20,12 +22,20 @@ import org.junit.jupiter.api.Test;
 class JournalCrashTest {
     private static final Seeds SEEDS = Seeds.of(2, 20);
 
-    private static long run(long seed) {
-        List<LogModel> models = Stream.generate(LogModel::new).limit(3).toList();
-        Simulation.<LogNode.Msg, Runnable>of(LogNode.Msg.class, node -> new JournalNode(node, models))
+    private static List<LogModel> models() {
+        return Stream.generate(LogModel::new).limit(3).toList();
+    }
+
+    private static Simulation<LogNode.Msg, Runnable> simulation(List<LogModel> models) {
+        return Simulation.<LogNode.Msg, Runnable>of(LogNode.Msg.class, node -> new JournalNode(node, models))
                 .nodes(1)
                 .chaos(Duration.ofSeconds(10))
-                .settle(Duration.ofSeconds(2))
+                .settle(Duration.ofSeconds(2));
+    }
+
+    private static long run(long seed) {
+        var models = models();
+        simulation(models)
                 .faults(EnumSet.of(FaultKind.CRASH, FaultKind.SLOW_DISK, FaultKind.FAILED_SYNC, FaultKind.FULL_DISK))
                 .run(seed, run -> {});
         return models.stream().mapToLong(LogModel::vouched).sum();
@@ -39,5 +49,13 @@ class JournalCrashTest {
         if (SEEDS.count() >= 15) {
             assertThat(durable.get()).isGreaterThan(SEEDS.count() * 300L);
         }
+    }
+
+    @Test
+    @Sweep(weight = Sweep.DEEP)
+    @Slow
+    void logsRecoverUnderTheNemesis() {
+        SEEDS.forEach(seed ->
+                simulation(models()).nemesis(FaultMix.UNSYNCED_DATA.names()).run(seed, run -> {}));
     }
 }
