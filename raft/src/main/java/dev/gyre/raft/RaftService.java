@@ -343,6 +343,7 @@ public final class RaftService<E> {
      * <ul>
      *   <li>It stores the index of each {@link RaftEvent.Committed} entry atomically with the entry's effects.
      *   <li>It answers {@link RaftEvent.SnapshotRequested} by syncing its files and calling {@link #persisted}.
+     *       That includes what it has read at its start, which a killed process may have left unsynced.
      *   <li>It answers each call of {@code checkpointNeeded}, immediately or later, with one call of
      *       {@link #snapshot(long, SnapshotWriter)} at the index that it has applied. This checkpoint must include that
      *       index. It is sent to the members that need it, and is then deleted.

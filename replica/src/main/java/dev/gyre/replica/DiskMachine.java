@@ -44,7 +44,12 @@ public interface DiskMachine<C, R> extends Machine<C, R>, Closeable {
     /** Returns the position of the last commit, or an empty result for a new machine. It is called once, at the start. */
     Optional<Position> lastCommit() throws IOException;
 
-    /** Makes all changes since the last commit durable, atomically with {@code position}. */
+    /**
+     * Makes all changes since the last commit durable, atomically with {@code position}.
+     *
+     * <p>The first call may repeat the index of {@link #lastCommit}. It must sync even then, because a process that
+     * was killed during that commit may have left it only in the page cache.
+     */
     void commit(Position position) throws IOException;
 
     /**

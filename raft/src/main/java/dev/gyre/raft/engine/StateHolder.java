@@ -38,7 +38,9 @@ final class StateHolder {
     /** The index up to which the state includes the log, counting Raft's own entries. */
     private long logIndex;
 
+    /** The index of the last commit that is known to be durable, or 0. */
     private long committedIndex;
+
     private volatile @Nullable Upload upload;
 
     /** The upload that the last commit refers to, whose file must stay until the next. */
@@ -176,8 +178,9 @@ final class StateHolder {
                 logIndex = commit.get().logIndex();
                 upload = Upload.attached(commit.get().attachment(), folder).orElse(null);
             }
-            committed();
-            Folders.deleteAll(folder, Upload.FILE_PREFIX, committedUpload);
+            // After a kill, that commit may be only in the page cache, so what the one before it needs must stay.
+            committedIndex = 0;
+            quota.measure();
         }
         return logIndex;
     }
@@ -201,10 +204,10 @@ final class StateHolder {
         logIndex = Math.max(logIndex, deliveredIndex);
         if (logIndex > committedIndex && state instanceof State.OnDisk disk) {
             var current = upload;
-            boolean hadUpload = !committedUpload.isEmpty();
+            boolean mayHaveOldUpload = committedIndex == 0 || !committedUpload.isEmpty();
             disk.commit(new State.OnDisk.Commit(logIndex, current == null ? new byte[0] : current.attachment()));
             committed();
-            if (hadUpload) {
+            if (mayHaveOldUpload) {
                 Folders.deleteAll(folder, Upload.FILE_PREFIX, committedUpload);
             }
         }

@@ -35,7 +35,7 @@ final class LedgerFile {
 
     private final Optional<Path> folder;
 
-    /** The log index at which the current file began, or 0 if the ledger is inline. */
+    /** The number of the current file, or 0 if the ledger is inline. */
     private long generation;
 
     private long copyBytes;
@@ -62,7 +62,7 @@ final class LedgerFile {
                 ledger.forgetChanges();
                 return copy;
             }
-            generation = logIndex;
+            generation = Math.max(logIndex, generation + 1); // a commit may repeat the index of the last one
             length = 0;
             Files.createDirectories(folder.get());
             append(copy);

@@ -110,4 +110,16 @@ class LedgerFileTest {
         Files.delete(path);
         assertThatThrownBy(() -> file().load(metadata, SETTINGS)).hasMessageContaining("ledger-1 is missing");
     }
+
+    @Test
+    void newCopyAtTheSameIndexLeavesTheCommittedFileIntact() throws IOException {
+        var file = file();
+        var committed = storeLarge(file);
+        var expected = LedgerFormat.encode(ledger);
+
+        ledger.schedule(new TimerTable.Pending("large", 0, new byte[2 * expected.length]));
+        file.store(ledger, 1);
+
+        assertThat(LedgerFormat.encode(file().load(committed, SETTINGS))).isEqualTo(expected);
+    }
 }
