@@ -27,6 +27,9 @@ final class OrphanSweeper {
     /** The time that the ordinary deletions get after the job has completed. It doubles with each failed sweep. */
     private static final Duration FIRST_DELAY = Duration.ofSeconds(2);
 
+    /** Without a limit, the orphans would outlast an outage of the store by as long again. */
+    private static final Duration MAX_DELAY = Duration.ofMinutes(30);
+
     /** The time after which an unfinished sweep of a complete job is reported. It doubles with each report. */
     private static final Duration FIRST_REPORT = Duration.ofMinutes(1);
 
@@ -75,7 +78,7 @@ final class OrphanSweeper {
 
         private void begin(long nowNanos) {
             startNanos = nowNanos;
-            delayNanos *= 2;
+            delayNanos = Math.min(2 * delayNanos, MAX_DELAY.toNanos());
             reportAfterNanos = FIRST_REPORT.toNanos();
             attempt = sweep.get();
             attempt.whenDone(outcome -> Outcomes.error(outcome).ifPresent(this::failed));

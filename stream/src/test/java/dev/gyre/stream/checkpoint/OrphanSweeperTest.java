@@ -3,6 +3,7 @@ package dev.gyre.stream.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.AdditionalAnswers.delegatesTo;
 import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.doAnswer;
 import static org.mockito.Mockito.doReturn;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.times;
@@ -115,6 +116,18 @@ class OrphanSweeperTest {
         waitSeconds(3600);
 
         verify(store, times(10)).list();
+    }
+
+    @Test
+    void sweepEndsWithinAnHourOfALongOutage() {
+        doReturn(unavailable()).when(store).list();
+        complete();
+        waitSeconds(5 * 3600);
+
+        doAnswer(delegatesTo(memory)).when(store).list();
+        waitSeconds(3600);
+
+        assertThat(objects()).containsExactlyInAnyOrder(object(2), OF_ANOTHER_CLUSTER);
     }
 
     private List<String> warningsWithinSeconds(int seconds) {
