@@ -57,6 +57,9 @@ public interface FileStore {
      */
     void publish(String name, String scratch, Content content);
 
+    /** Makes the name of a listed file durable. Its writer may have been killed before it did so. */
+    default void syncName(String name) {}
+
     /** Deletes a file, if it exists. */
     void delete(String name);
 }

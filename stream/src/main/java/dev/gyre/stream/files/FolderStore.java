@@ -136,6 +136,12 @@ public record FolderStore(Path root, SinkFileSystem disk) implements FileStore {
         });
     }
 
+    @Override
+    public void syncName(String name) {
+        var folder = folderOf(root.resolve(name));
+        SinkFileSystem.change(folder, "synced to disk", () -> disk.forceFolder(folder));
+    }
+
     private void write(Path file, Content content) throws IOException {
         disk.makeFolder(folderOf(file));
         disk.delete(file);

@@ -2,6 +2,7 @@ package dev.gyre.stream.files;
 
 import dev.gyre.core.StorageException;
 import dev.gyre.core.disk.DiskError;
+import dev.gyre.core.host.DirectoryStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -52,7 +53,10 @@ public class SinkFileSystem {
         }
     }
 
-    /** Creates a folder and any missing parents, and fsyncs their directory entries. */
+    /**
+     * Creates a folder and any missing parents durably. A folder gets entries only once its own name is durable, so
+     * only an empty one can have been left unsynced by a killed process.
+     */
     public void makeFolder(Path folder) {
         change(folder, "created", () -> {
             var missing = new ArrayDeque<Path>();
@@ -64,11 +68,20 @@ public class SinkFileSystem {
             if (existing != null && !Files.isDirectory(existing)) {
                 throw new NotDirectoryException(existing.toString());
             }
-            Files.createDirectories(folder);
+            if (existing != null && isEmpty(existing)) {
+                forcePath(existing);
+            }
             for (var made : missing) {
+                Files.createDirectories(made); // another worker may be creating it too
                 forceFolder(Objects.requireNonNull(made.getParent()));
             }
         });
+    }
+
+    private static boolean isEmpty(Path folder) throws IOException {
+        try (var entries = Files.newDirectoryStream(folder)) {
+            return !entries.iterator().hasNext();
+        }
     }
 
     public static StorageException failure(Path path, String what, IOException e) {
@@ -124,6 +137,11 @@ public class SinkFileSystem {
         try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
             channel.force(true);
         }
+    }
+
+    /** Makes the name of a folder durable, and those of its ancestors, as far as this process may open them. */
+    public void forcePath(Path folder) throws IOException {
+        DirectoryStorage.syncNames(folder);
     }
 
     /** Returns the sorted names of a folder's entries. */

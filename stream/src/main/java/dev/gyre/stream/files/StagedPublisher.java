@@ -72,8 +72,12 @@ record StagedPublisher(String sink, StagedOutput output) {
             if (store.list(file.target(), false).stream()
                     .noneMatch(entry -> entry.name().equals(file.target()))) {
                 write(store, file, chunks);
+            } else {
+                store.syncName(file.target());
             }
             store.put(file.writer() + MARK + file.number(), new byte[0]);
+        } else if (!file.isPublished()) {
+            store.syncName(file.writer() + MARK + mark);
         }
         for (var entry : marks) {
             if (markOf(file, entry) < file.number()) {

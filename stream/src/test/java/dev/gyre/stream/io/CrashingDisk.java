@@ -104,6 +104,9 @@ final class CrashingDisk extends SinkFileSystem {
         created.removeIf(file -> folder.equals(file.getParent()));
     }
 
+    @Override
+    public void forcePath(Path folder) {}
+
     /** Simulates a power failure, which discards everything that was not fsynced. */
     void lose() throws IOException {
         while (!renames.isEmpty()) {

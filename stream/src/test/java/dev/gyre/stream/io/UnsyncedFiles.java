@@ -18,4 +18,7 @@ public final class UnsyncedFiles extends SinkFileSystem {
 
     @Override
     public void forceFolder(Path folder) {}
+
+    @Override
+    public void forcePath(Path folder) {}
 }
