@@ -11,11 +11,11 @@ import dev.gyre.core.Timer;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.Node;
 import dev.gyre.core.storage.DurableLog;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * A node that broadcasts elements to the whole cluster, despite partitions and crashes. It shows RPCs with timeouts and
@@ -90,11 +90,16 @@ public final class BroadcastNode implements Service<BroadcastNode.Msg, Broadcast
         this.node = node;
         this.network = node.network();
         this.options = options;
-        Consumer<Long> replay = element -> log.add(element, node.nodeId());
-        this.disk = DurableLog.open(node.storage(), "elements.log", Long.class, replay);
-        LegacyElements.migrate(node.storage(), disk, replay);
+        var recovered = new ArrayList<Long>();
+        this.disk = DurableLog.open(node.storage(), "elements.log", Long.class, recovered::add);
+        LegacyElements.migrate(node.storage(), disk, recovered::add);
         this.pause = node.timers().after(options.batch(), new Signal.Flush());
         options.topology().ifPresent(topology -> link(topology.neighbours(node.nodeId(), node.nodeIds())));
+        // A process that was killed may have left these unsynced.
+        disk.sync().whenDone(durable -> {
+            recovered.forEach(element -> log.add(element, node.nodeId()));
+            offer();
+        });
     }
 
     @Override

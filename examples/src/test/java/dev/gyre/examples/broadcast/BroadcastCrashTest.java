@@ -8,6 +8,9 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.Topology;
+import dev.gyre.core.simulation.ExtraFault;
+import dev.gyre.core.simulation.Fault;
+import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.core.simulation.SimulationRun;
@@ -16,6 +19,7 @@ import dev.gyre.examples.broadcast.BroadcastNode.Signal;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -63,6 +67,27 @@ final class BroadcastCrashTest {
         var forgetful = cluster(node -> new BroadcastNode(withoutDisk(node), STAR));
         assertThatThrownBy(() -> forgetful.sweep(1, 50, BroadcastCrashTest::everyNodeHasAllInTheEnd))
                 .isInstanceOf(SimulationFailure.class);
+    }
+
+    /** A neighbour does not send an element back, so a node that forwards one and then loses it never gets it again. */
+    @Test
+    void recoveredElementIsForwardedOnlyOnceItIsDurable() {
+        cluster(node -> new BroadcastNode(node, STAR)).faults(FaultPlan.NONE).run(1, run -> {
+            var client = run.client();
+            run.inject(new Fault.Crash("n0"));
+            client.call("n1", new Msg.Broadcast(7), SECOND).whenDone(stored -> {
+                run.inject(new Fault.Crash("n1"));
+                run.inject(new ExtraFault.HungDisk("n1", SECOND.multipliedBy(5)));
+                run.after(SECOND, () -> List.of("n0", "n1").forEach(node -> run.inject(new Fault.Restart(node))));
+            });
+            run.after(SECOND.multipliedBy(4), () -> expectElements(run, "n0", List.of()));
+            run.whenSettled(() -> expectElements(run, "n0", List.of(7L)));
+        });
+    }
+
+    private static void expectElements(SimulationRun<Msg> run, String node, List<Long> elements) {
+        var reply = run.client().call(node, new Msg.Read(), SECOND);
+        run.check(() -> assertThat(reply.outcome().orThrow()).isEqualTo(new Msg.ReadOk(elements)));
     }
 
     @SuppressWarnings("unchecked") // The mock is of the type of what it stands for.
