@@ -23,7 +23,7 @@ final class TrustingStorage extends TwistedStorage {
     @Override
     protected StorageFile twist(StorageFile file) {
         return new TwistedFile(file) {
-            /** Writes the last byte separately, because a single short write is rarely torn. */
+            // Writes the last byte separately, because a single short write is rarely torn.
 @Override
 public void write(long position, ByteBuffer bytes) {
 int head = bytes.remaining() - 1;
