@@ -1,0 +1,38 @@
+package dev.gyre.core.explain;
+
+/**
+ * The place at which a debugger stops before a chosen step. Java has no statement that suspends a program, so the user
+ * sets a breakpoint once: on the exception {@link Reached}, or in the service with the condition
+ * {@code Simulation.isAtStep()}.
+ */
+public final class Breakpoint {
+    private static final ThreadLocal<Boolean> IS_AT_STEP = ThreadLocal.withInitial(() -> false);
+
+    private Breakpoint() {}
+
+    /** Thrown and caught just before the chosen step. */
+    static final class Reached extends Exception {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** Returns whether the current thread is running the chosen step. */
+    public static boolean isAtStep() {
+        return IS_AT_STEP.get();
+    }
+
+    /** Runs a step. Its frame also marks where the stack of the step ends. */
+    static void run(Runnable step, boolean isChosen) {
+        if (!isChosen) {
+            step.run();
+            return;
+        }
+        IS_AT_STEP.set(true);
+        try {
+            throw new Reached();
+        } catch (Reached expected) {
+            step.run(); // Set a breakpoint in your service now, and resume.
+        } finally {
+            IS_AT_STEP.remove();
+        }
+    }
+}

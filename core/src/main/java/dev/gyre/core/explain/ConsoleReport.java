@@ -1,0 +1,145 @@
+package dev.gyre.core.explain;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes the steps that matter most, as many as fit on one screen between a verdict and a replay command. */
+public final class ConsoleReport {
+    static final int LINES_MAX = 32;
+    private static final int WIDTH = 120;
+    private static final int EFFECTS_MAX = 3;
+    private static final int FRAMES_MAX = 3;
+    private static final String INDENT = " ".repeat(12);
+
+    /** Matches line breaks, and the characters with which a service's text could control the terminal. */
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}+");
+
+    private final Explanation explanation;
+    private final Step failure;
+
+    private ConsoleReport(Explanation explanation) {
+        this.explanation = explanation;
+        this.failure = explanation.symptoms.failure();
+    }
+
+    /** Returns the lines of the report. {@code ►} marks the symptoms, and {@code ◆} the point of no return. */
+    public static List<String> lines(Explanation explanation) {
+        var report = new ConsoleReport(explanation);
+        var blocks = new TreeMap<Integer, List<String>>();
+        int room = LINES_MAX;
+        for (var pick : explanation.picks) {
+            var block = report.block(pick);
+            if (block.size() <= room) {
+                blocks.put(pick.step().number, block);
+                room -= block.size();
+            }
+        }
+        return Stream.concat(blocks.values().stream().flatMap(List::stream), explanation.noReturn.describe().stream())
+                .map(line -> CONTROL.matcher(line).replaceAll(" "))
+                .toList();
+    }
+
+    private List<String> block(Ranking.Pick pick) {
+        var step = pick.step();
+        var lines = new ArrayList<String>();
+        var heading = String.format(
+                Locale.ROOT, "%s %-6s%9s  %s", mark(step), "#" + step.number, Text.seconds(step.atNanos), event(step));
+        lines.add(fitted(heading, pick.why().isEmpty() ? "" : "  (" + pick.why() + ")"));
+        var changes = explanation.habits.notable(step);
+        if (!changes.isEmpty() && step.kind != Step.Kind.START) {
+            var all = changes.stream()
+                    .map(change -> Text.abridged(change.describe(), changes.size() == 1 ? WIDTH : WIDTH / 2))
+                    .collect(Collectors.joining("; "));
+            lines.add(fitted(INDENT + (step.kind == Step.Kind.RESTART ? "forgets: " : "") + all, ""));
+        }
+        effects(step).forEach(group -> lines.add(describe(group)));
+        return lines;
+    }
+
+    private String mark(Step step) {
+        if (explanation.symptoms.isExact() && explanation.symptoms.steps().contains(step)) {
+            return "►";
+        }
+        return explanation.noReturn.point().filter(step::equals).isPresent() ? "◆" : " ";
+    }
+
+    private String event(Step step) {
+        if (step.kind != Step.Kind.FAULT) {
+            return step.node + ": " + step.title();
+        }
+        boolean hasEnded = step.untilNanos > step.atNanos && step.untilNanos <= failure.atNanos;
+        return "fault: " + step.label + (hasEnded ? ", until " + Text.seconds(step.untilNanos) : "");
+    }
+
+    /** Returns the most telling effects in their order. Those of one line of code, such as a broadcast, are grouped. */
+    private static List<List<Effect>> effects(Step step) {
+        var groups = new LinkedHashMap<Object, List<Effect>>();
+        for (var effect : step.effects) {
+            if (priority(effect) > 0) {
+                var key = effect.message() == null ? effect.kind() : List.of(effect.text(), effect.stack());
+                groups.computeIfAbsent(key, absent -> new ArrayList<>()).add(effect);
+            }
+        }
+        var shown = groups.values().stream()
+                .sorted(Comparator.comparingInt(group -> -priority(group.getFirst())))
+                .limit(EFFECTS_MAX)
+                .toList();
+        return groups.values().stream().filter(shown::contains).toList();
+    }
+
+    private static int priority(Effect effect) {
+        return switch (effect.kind()) {
+            case FAILURE -> 5;
+            case SEND -> effect.message() != null && effect.message().isToClient() ? 4 : 3;
+            case WRITE -> 2;
+            case LOG -> 1;
+            case SYNC, TIMER, SIGNAL -> 0;
+        };
+    }
+
+    private String describe(List<Effect> group) {
+        var effect = group.getFirst();
+        var places = places(effect.stack());
+        if (effect.message() == null) {
+            var more = group.size() > 1 ? " (and " + (group.size() - 1) + " more)" : "";
+            return fitted(INDENT + (effect.kind() == Effect.Kind.LOG ? "logs: " : "") + effect.text(), more + places);
+        }
+        var receivers = group.stream()
+                .flatMap(each -> Stream.ofNullable(each.message()))
+                .sorted(Comparator.comparing(message -> !message.isMissingAt(failure)))
+                .map(message -> message.dest + fate(message))
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return fitted(
+                INDENT + "sends " + effect.message().summary(), " to " + Text.abridged(receivers, WIDTH / 3) + places);
+    }
+
+    private String fate(Transmission message) {
+        if (!message.isMissingAt(failure) || failure.equals(message.sender)) {
+            return "";
+        }
+        return message.deliveries.isEmpty() && message.loss != null ? " (lost)" : " (late)";
+    }
+
+    /** Returns the innermost lines, such as {@code Log.java:12 < Node.java:80 < 41}. */
+    private static String places(List<SourceLine> stack) {
+        var places = new StringBuilder();
+        for (int i = 0; i < Math.min(stack.size(), FRAMES_MAX); i++) {
+            var frame = stack.get(i);
+            boolean isSameFile = i > 0 && frame.file().equals(stack.get(i - 1).file());
+            places.append(i == 0 ? "  at " : " < ").append(isSameFile ? String.valueOf(frame.line()) : frame.place());
+        }
+        return places.toString();
+    }
+
+    private static String fitted(String start, String end) {
+        return Text.abridged(start, Math.max(WIDTH / 3, WIDTH - end.length())) + end;
+    }
+}

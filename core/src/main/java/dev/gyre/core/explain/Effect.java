@@ -1,0 +1,23 @@
+package dev.gyre.core.explain;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that a node did during a step.
+ *
+ * @param text a description, or the type of the message
+ * @param stack the innermost calls in the user's code, or an empty list if they are unknown
+ * @param message the message, if the effect is a send
+ */
+record Effect(Kind kind, String text, List<SourceLine> stack, @Nullable Transmission message) {
+    enum Kind {
+        SEND,
+        WRITE,
+        SYNC,
+        TIMER,
+        SIGNAL,
+        LOG,
+        FAILURE
+    }
+}

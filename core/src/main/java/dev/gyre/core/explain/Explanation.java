@@ -1,0 +1,58 @@
+package dev.gyre.core.explain;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/** A recorded run with its analysis: where it failed, what happened before that, and which steps matter most. */
+public final class Explanation {
+    final Recorder run;
+    final Symptoms symptoms;
+    final Habits habits;
+    final BitSet past;
+
+    /** The steps that matter, the most important first. */
+    final List<Ranking.Pick> picks;
+
+    NoReturn noReturn = new NoReturn();
+
+    /**
+     * Analyzes a run that has ended. If a node has failed, that is the failure. Otherwise it is the last of the blamed
+     * operations, or of all operations if none is blamed.
+     *
+     * @param probesFromNanos the time from which requests only check that the cluster has recovered
+     */
+    public Explanation(Recorder run, List<Blame> blamed, long probesFromNanos) {
+        if (run.steps.isEmpty()) {
+            run.note("the run ends before any node has taken a step");
+        }
+        this.run = run;
+        this.symptoms = Symptoms.of(run, blamed, probesFromNanos);
+        this.habits = new Habits(run.steps);
+        this.past = symptoms.causalPast(run.steps);
+        this.picks = new ArrayList<>(Ranking.of(run.steps, symptoms, past, habits));
+    }
+
+    /** Searches for the point of no return, for as long as {@code budget} grants another run. */
+    public void findNoReturn(NoReturn.Futures futures, BooleanSupplier budget) {
+        // Futures part at a time, so each instant has one candidate: its most important step.
+        var candidates = new TreeMap<Long, Step>();
+        picks.forEach(pick -> candidates.putIfAbsent(pick.step().atNanos, pick.step()));
+        run.steps.stream()
+                .filter(step -> step.number < symptoms.failure().number && !habits.isRoutine(step))
+                .forEach(step -> candidates.putIfAbsent(step.atNanos, step));
+        noReturn = NoReturn.search(List.copyOf(candidates.values()), futures, budget);
+        noReturn.point().filter(point -> !point.equals(symptoms.failure())).ifPresent(this::promote);
+    }
+
+    private void promote(Step step) {
+        var pick = picks.stream()
+                .filter(known -> known.step().equals(step))
+                .findFirst()
+                .orElse(new Ranking.Pick(step, ""));
+        picks.remove(pick);
+        picks.add(1, pick);
+    }
+}

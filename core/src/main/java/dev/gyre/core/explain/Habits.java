@@ -1,0 +1,88 @@
+package dev.gyre.core.explain;
+
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Statistics of what the nodes of a run usually do, which tell heartbeats from unusual steps in any protocol. */
+final class Habits {
+    /** The number of repetitions from which a step or the change of a field is routine. */
+    private static final int ROUTINE = 8;
+
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
+
+    private final IdentityHashMap<Step, Behavior> behaviors = new IdentityHashMap<>();
+    private final Map<Behavior, Integer> behaviorCounts = new LinkedHashMap<>();
+    private final Map<String, Integer> changeCounts = new LinkedHashMap<>();
+
+    /** A step without its node, time and values. Steps with equal behavior probably took the same path in the code. */
+    record Behavior(String event, Set<String> fields, Set<Object> effects) {}
+
+    Habits(List<Step> steps) {
+        var known = new LinkedHashMap<Behavior, Behavior>();
+        for (var step : steps) {
+            var fields = new TreeSet<String>();
+            for (var change : step.changes) {
+                fields.add(change.field());
+                changeCounts.merge(step.node + " " + change.path(), step.isStart() ? 0 : 1, Integer::sum);
+            }
+            var effects = new LinkedHashSet<Object>();
+            step.effects.forEach(effect -> effects.add(
+                    List.of(effect.message() == null ? effect.kind().name() : effect.text(), effect.stack())));
+            var event = NUMBER.matcher(step.label).replaceAll("");
+            var behavior = known.computeIfAbsent(new Behavior(event, fields, effects), Function.identity());
+            behaviors.put(step, behavior);
+            behaviorCounts.merge(behavior, 1, Integer::sum);
+        }
+    }
+
+    Behavior of(Step step) {
+        return Objects.requireNonNull(behaviors.get(step));
+    }
+
+    /** Returns 1 for a step that is the only one of its kind, and less the more there are. */
+    double rarity(Step step) {
+        return 1 / Math.sqrt(behaviorCounts.getOrDefault(of(step), 1));
+    }
+
+    /** Returns 1 for a field that changes once on its node, and less the more often it does. */
+    double rarity(Step step, Change change) {
+        return 1 / Math.sqrt(Math.max(1, count(step, change)));
+    }
+
+    /** Returns the changes of a step without the sizes of collections, the most telling first. */
+    List<Change> notable(Step step) {
+        return step.changes.stream()
+                .filter(change -> !change.isSize())
+                .sorted(Comparator.comparing(change -> count(step, change) >= ROUTINE))
+                .toList();
+    }
+
+    /** Returns whether a step changes a field other than the counters and clocks that change all the time. */
+    boolean makesProgress(Step step) {
+        return step.changes.stream().anyMatch(change -> count(step, change) < ROUTINE);
+    }
+
+    boolean isRoutine(Step step) {
+        return switch (step.kind) {
+            case START, RESTART, CRASH, FAULT -> false;
+            case MESSAGE, TIMER, SYNC, TASK ->
+                (behaviorCounts.getOrDefault(of(step), 0) >= ROUTINE || (step.received == null && step.effects.isEmpty()))
+                        && !makesProgress(step)
+                        && !step.involvesClient()
+                        && !step.has(Effect.Kind.WRITE);
+        };
+    }
+
+    private int count(Step step, Change change) {
+        return changeCounts.getOrDefault(step.node + " " + change.path(), 0);
+    }
+}

@@ -1,0 +1,259 @@
+package dev.gyre.core.explain;
+
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Storage;
+import dev.gyre.core.Timer;
+import dev.gyre.core.loop.LoopObserver;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records the steps of one node, across its restarts. A simulated node passes each step to {@link #run}. Of a process,
+ * only the messages are known, and its steps are inferred from them.
+ */
+public final class NodeRecorder implements LoopObserver, Inspector {
+    /** Bounds the record of a step that loops. */
+    private static final int EFFECTS_MAX = 200;
+
+    /** The time within which a message of a process counts as part of its previous step. */
+    private static final long REACTION_NANOS = 5_000_000;
+
+    private static final int SIGNAL_MAX = 120;
+    private static final String UNNAMED_TIMER = "timer";
+
+    private final Recorder run;
+    private final String id;
+    private final Map<String, Object> roots = new LinkedHashMap<>();
+    private final Map<String, Supplier<Map<String, Object>>> summaries = new LinkedHashMap<>();
+    private final IdentityHashMap<Timer, Step> timers = new IdentityHashMap<>();
+    private final UnsyncedWrites unsynced = new UnsyncedWrites();
+    private Snapshot state = new Snapshot(roots, 0);
+    private @Nullable Step last;
+    private boolean isInStep;
+    private boolean hasCrashed;
+
+    NodeRecorder(Recorder run, String id) {
+        this.run = run;
+        this.id = id;
+    }
+
+    /** Runs and records a step. The calls that {@code code} makes to this recorder say what the event was. */
+    public void run(Runnable code) {
+        if (isInStep) {
+            code.run();
+            return;
+        }
+        var step = begin("background work");
+        isInStep = true;
+        try {
+            Breakpoint.run(code, run.isChosen(step));
+        } finally {
+            isInStep = false;
+            readFields(step);
+        }
+    }
+
+    private Step begin(String label) {
+        var step = run.newStep(id, Step.Kind.TASK, label);
+        last = step;
+        return step;
+    }
+
+    private void readFields(Step step) {
+        if (run.isKeeping()) {
+            var all = new LinkedHashMap<>(roots);
+            summaries.forEach((name, summary) -> summary.get().forEach((key, value) -> all.put(name + "." + key, value)));
+            var next = run.snapshot(all);
+            step.changes = next.changesSince(state);
+            state = next;
+        }
+    }
+
+    /** Names the event of the current step, unless it has one. */
+    private Step event(Step.Kind kind, String label, @Nullable Step trigger) {
+        var step = isInStep && last != null ? last : begin(label);
+        if (step.kind == Step.Kind.TASK) {
+            step.kind = kind;
+            step.label = label;
+            step.trigger = trigger;
+        }
+        return step;
+    }
+
+    /** Records that the node is starting, before its service is created. */
+    public void starting() {
+        roots.clear();
+        summaries.clear();
+        event(hasCrashed ? Step.Kind.RESTART : Step.Kind.START, hasCrashed ? "restarts" : "starts", null);
+    }
+
+    /** Sets the service, whose fields are read after each step. */
+    public void created(Object service) {
+        if (Origin.of(service.getClass()) == Origin.USER) {
+            roots.put("", service);
+            run.sources.searchNear(service.getClass());
+        }
+    }
+
+    /** Sets the state machine of a group, which is shown if the service that holds it is one of Gyre's. */
+    public void replicates(String group, Object stateMachine) {
+        if (!roots.containsKey("")) {
+            roots.put(group.isEmpty() ? "state" : "state of " + group, stateMachine);
+        }
+    }
+
+    @Override
+    public void show(String name, Supplier<Map<String, Object>> summary) {
+        summaries.put(name, summary);
+    }
+
+    /** Returns a view of the node's storage that records writes and syncs. */
+    public Storage watch(Storage storage) {
+        return new RecordedStorage(storage, this);
+    }
+
+    /** Records that the node handles a message. */
+    public void received(Transmission message) {
+        var step = event(Step.Kind.MESSAGE, message.type, message.sender);
+        step.received = message;
+        if (run.isKeeping()) {
+            message.deliveries.add(step);
+        }
+    }
+
+    void sent(Transmission message) {
+        if (!isInStep && !continuesLastStep(message)) {
+            begin("sends");
+        }
+        if (run.isKeeping()) {
+            message.sender = last;
+            add(new Effect(Effect.Kind.SEND, message.type, callers(), message));
+        }
+    }
+
+    private boolean continuesLastStep(Transmission message) {
+        return last != null
+                && (message.sentNanos - last.atNanos <= REACTION_NANOS
+                        || (last.received != null && message.answers(last.received)));
+    }
+
+    @Override
+    public void timerSet(Timer timer, long delayNanos) {
+        if (run.isKeeping() && last != null) {
+            timers.put(timer, last);
+            addIfByUser(Effect.Kind.TIMER, "sets a timer of " + Text.duration(delayNanos));
+        }
+    }
+
+    @Override
+    public void timerFired(Timer timer) {
+        event(Step.Kind.TIMER, UNNAMED_TIMER, timers.get(timer));
+    }
+
+    @Override
+    public void callExpired(String dest) {
+        var text = "a call to " + dest + " times out";
+        if (!nameTimer(text)) {
+            add(new Effect(Effect.Kind.SIGNAL, text, List.of(), null));
+        }
+    }
+
+    @Override
+    public void signalled(Object signal) {
+        if (hasRoom() && !isInternal(signal.getClass())) {
+            var text = ValueText.of(signal, SIGNAL_MAX);
+            if (!nameTimer("timer " + text)) {
+                add(new Effect(Effect.Kind.SIGNAL, "handles " + text, List.of(), null));
+            }
+        }
+    }
+
+    /** Returns whether a signal is one that a component of Gyre sends to itself, unlike a {@code RaftEvent}. */
+    private static boolean isInternal(Class<?> signal) {
+        return Origin.of(signal) == Origin.GYRE && !signal.getPackageName().equals("dev.gyre.raft");
+    }
+
+    private boolean nameTimer(String name) {
+        if (last == null || last.kind != Step.Kind.TIMER || !last.label.equals(UNNAMED_TIMER)) {
+            return false;
+        }
+        last.label = name;
+        return true;
+    }
+
+    void wrote(String file, String description) {
+        if (addIfByUser(Effect.Kind.WRITE, description) && last != null) {
+            unsynced.add(file, last);
+        }
+    }
+
+    /** Records the request of a sync, and returns the callback for its outcome. */
+    Consumer<Outcome<?>> syncing(String file) {
+        addIfByUser(Effect.Kind.SYNC, "begins to sync " + file);
+        var requester = run.isKeeping() ? last : null;
+        long mark = unsynced.mark();
+        return outcome -> {
+            boolean isDurable = outcome instanceof Outcome.Ok;
+            event(Step.Kind.SYNC, "sync of " + file + (isDurable ? " completes" : " fails"), requester);
+            if (isDurable) {
+                unsynced.settle(file, mark);
+            }
+        };
+    }
+
+    /** Records a line of the node's log. */
+    public void logged(String line) {
+        add(new Effect(Effect.Kind.LOG, line, List.of(), null));
+    }
+
+    /** Records that the node's latest step threw an exception or broke an invariant. */
+    public void failed(String text, List<StackTraceElement> frames) {
+        var stack = frames.stream().map(SourceLine::of).toList();
+        (last == null ? begin("fails") : last).effects.add(new Effect(Effect.Kind.FAILURE, text, stack, null));
+    }
+
+    /**
+     * Records a crash.
+     *
+     * @param losesPower whether writes that were not synced may be lost
+     */
+    public void crashed(boolean losesPower) {
+        hasCrashed = true;
+        timers.clear();
+        var crash = run.newStep(id, Step.Kind.CRASH, losesPower ? "loses power" : "crashes");
+        if (losesPower) {
+            crash.unsynced = unsynced.drain();
+            crash.label += crash.unsynced.isEmpty() ? "" : " with writes that are not synced";
+        }
+    }
+
+    private boolean addIfByUser(Effect.Kind kind, String text) {
+        var stack = callers();
+        if (!stack.isEmpty()) {
+            add(new Effect(kind, text, stack, null));
+        }
+        return !stack.isEmpty();
+    }
+
+    private List<SourceLine> callers() {
+        return isInStep && hasRoom() ? run.callers() : List.of();
+    }
+
+    private boolean hasRoom() {
+        return run.isKeeping() && last != null && last.effects.size() < EFFECTS_MAX;
+    }
+
+    private void add(Effect effect) {
+        if (last != null && hasRoom()) {
+            last.effects.add(effect);
+            if (!hasRoom()) {
+                last.effects.add(new Effect(Effect.Kind.LOG, "(the rest of this step is not shown)", List.of(), null));
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package dev.gyre.core.explain;
+
+import java.util.List;
+import java.util.Objects;
+
+/** The author of a class, which decides whether reports show its fields and its lines. */
+enum Origin {
+    JDK,
+    GYRE,
+    USER;
+
+    /** A class in the root package of each module that runs inside a node. */
+    private static final List<String> MODULES = List.of(
+            "dev.gyre.core.Service",
+            "dev.gyre.raft.RaftService",
+            "dev.gyre.replica.Replica",
+            "dev.gyre.stream.LocalJob");
+
+    private static final ClassValue<Origin> ORIGINS = new ClassValue<>() {
+        @Override
+        protected Origin computeValue(Class<?> type) {
+            var loader = type.getClassLoader();
+            if (loader == null || loader.equals(ClassLoader.getPlatformClassLoader())) {
+                return JDK;
+            }
+            return MODULES.stream().anyMatch(member -> isInModuleOf(member, type)) ? GYRE : USER;
+        }
+    };
+
+    static Origin of(Class<?> type) {
+        return ORIGINS.get(type);
+    }
+
+    /** Compares both package and location: tests share the packages of a module, and a fat jar shares its location. */
+    private static boolean isInModuleOf(String member, Class<?> type) {
+        if (!type.getName().startsWith(member.substring(0, member.lastIndexOf('.') + 1))) {
+            return false;
+        }
+        try {
+            var known = Class.forName(member, false, type.getClassLoader());
+            return Objects.equals(
+                    known.getProtectionDomain().getCodeSource(),
+                    type.getProtectionDomain().getCodeSource());
+        } catch (ClassNotFoundException absent) {
+            return false;
+        }
+    }
+}

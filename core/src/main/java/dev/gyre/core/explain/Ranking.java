@@ -1,0 +1,289 @@
+package dev.gyre.core.explain;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Picks the few steps that explain a failure.
+ *
+ * <p>The causal past is both too much and too little. Heartbeats put nearly every step into it, and the cause is often
+ * something that did not happen: a message that never arrived, a write that was not synced, a field that a restart did
+ * not restore. So each method below looks for one kind of clue, and gives weight to the steps that show it. The steps
+ * with the most weight are picked, and each pick devalues the steps that behave like it. The weights only express an
+ * order: symptoms, then direct evidence and faults, then context.
+ */
+final class Ranking {
+    private static final int PICKS_MAX = 16;
+    private static final int CHAIN_MAX = 8;
+
+    private static final double SYMPTOM = 200;
+    private static final double EVIDENCE = 60;
+    private static final double HINT = 40;
+    private static final double CONTEXT = 25;
+    private static final double NEGLIGIBLE = 6;
+
+    /** Matches the numbers and strings in the text of a value. */
+    private static final Pattern LITERAL = Pattern.compile("(?<![\\w.])-?\\d+|\"[^\"]*\"");
+
+    private static final Pattern INTEGER = Pattern.compile("(?:" + Snapshot.SIZE + ")?(-?\\d{1,18})");
+
+    private final List<Step> steps;
+    private final Symptoms symptoms;
+    private final BitSet past;
+    private final Habits habits;
+    private final Map<Step, Map<String, Double>> clues = new LinkedHashMap<>();
+
+    /** A step that matters, and the strongest reason why. The reason is empty if the step speaks for itself. */
+    record Pick(Step step, String why) {}
+
+    private Ranking(List<Step> all, Symptoms symptoms, BitSet past, Habits habits) {
+        this.steps = all.subList(0, all.indexOf(symptoms.failure()) + 1);
+        this.symptoms = symptoms;
+        this.past = past;
+        this.habits = habits;
+    }
+
+    /** Returns the steps that matter, the most important first. */
+    static List<Pick> of(List<Step> all, Symptoms symptoms, BitSet past, Habits habits) {
+        var ranking = new Ranking(all, symptoms, past, habits);
+        ranking.weighSymptoms();
+        ranking.weighCircumstances();
+        ranking.weighValues();
+        ranking.weighMissingMessages();
+        ranking.weighDisorder();
+        ranking.weighCrashes();
+        ranking.weighRegressions();
+        return ranking.pick();
+    }
+
+    private void add(Step step, double weight, String why) {
+        clues.computeIfAbsent(step, absent -> new LinkedHashMap<>()).merge(why, weight, Math::max);
+    }
+
+    /** Returns a step and those that led directly to it, latest first. A periodic timer ends the chain. */
+    private List<Step> chain(Step last) {
+        var chain = new ArrayList<Step>();
+        for (var step = last; step != null && chain.size() < CHAIN_MAX; step = step.trigger) {
+            chain.add(step);
+            if (step.kind == Step.Kind.TIMER && (step.trigger == null || step.trigger.isStart())) {
+                break;
+            }
+        }
+        return chain;
+    }
+
+    private void weighSymptoms() {
+        double weight = SYMPTOM;
+        for (var symptom : symptoms.steps().reversed()) {
+            add(symptom, symptom.equals(symptoms.failure()) ? 10 * SYMPTOM : weight, "");
+            double share = symptom.equals(symptoms.failure()) ? HINT : CONTEXT;
+            for (var step : chain(symptom)) {
+                add(step, habits.isRoutine(step) ? share / 3 : share, "");
+                share *= 0.8;
+            }
+            weight *= 0.8;
+        }
+    }
+
+    /** Weighs faults, operations and unusual steps. In a shrunk run, all faults and operations are necessary. */
+    private void weighCircumstances() {
+        double fault = EVIDENCE;
+        double operation = HINT;
+        double recency = 1;
+        for (var step : steps.reversed()) {
+            if (step.kind == Step.Kind.FAULT) {
+                add(step, fault, "");
+                fault *= 0.85;
+            } else if (step.involvesClient()) {
+                add(step, operation, "");
+                operation *= 0.9;
+            } else if (past.get(step.number) && !step.isStart() && !habits.isRoutine(step)) {
+                double change = habits.notable(step).stream()
+                        .mapToDouble(each -> habits.rarity(step, each))
+                        .sum();
+                add(step, CONTEXT * recency * (habits.rarity(step) + Math.min(change / 6, 1)), "");
+                recency = Math.max(0.5, recency * 0.99);
+            }
+        }
+    }
+
+    /** Weighs the last changes of the fields that hold the keys and values of the symptoms, where they were read. */
+    private void weighValues() {
+        var wanted = new TreeSet<String>();
+        symptoms.messages().forEach(message -> wanted.addAll(literals(message.body)));
+        symptoms.failure().effects.stream()
+                .filter(effect -> effect.kind() == Effect.Kind.FAILURE)
+                .forEach(effect -> wanted.addAll(literals(effect.text())));
+        var readers = new TreeMap<String, Step>();
+        chain(symptoms.failure()).forEach(step -> readers.putIfAbsent(step.node, step));
+        var seen = new TreeSet<String>();
+        double weight = EVIDENCE;
+        for (var step : steps.reversed()) {
+            var reader = readers.get(step.node);
+            if (reader == null || step.number >= reader.number) {
+                continue;
+            }
+            for (var change : habits.notable(step)) {
+                if (seen.add(step.node + " " + change.path()) && !step.isStart()) {
+                    double match = match(change, wanted) * Math.sqrt(habits.rarity(step, change));
+                    if (match > 0) {
+                        add(step, weight * match, match > 0.5 ? "last change of " + change.path() : "");
+                        weight *= 0.95;
+                    }
+                }
+            }
+        }
+    }
+
+    /** Returns 1 if both the key and the value of an entry are wanted. Either alone is often a coincidence. */
+    private static double match(Change change, Set<String> wanted) {
+        if (change.after() == null) {
+            return 0;
+        }
+        boolean hasKey = wanted.stream().anyMatch(key -> change.path().contains("[" + key + "]"));
+        boolean hasValue = wanted.contains(change.after().replace("\"", ""))
+                || (hasKey && change.after().equals(Snapshot.PRESENT));
+        return (hasKey ? 0.5 : 0) + (hasValue ? 0.5 : 0);
+    }
+
+    private static List<String> literals(String value) {
+        return LITERAL.matcher(value)
+                .results()
+                .map(match -> match.group().replace("\"", ""))
+                .toList();
+    }
+
+    /** Weighs the news that had not reached the nodes on which the failure arose. Retries count once. */
+    private void weighMissingMessages() {
+        var readers = new TreeMap<String, Step>();
+        chain(symptoms.failure()).forEach(step -> readers.putIfAbsent(step.node, step));
+        var seen = new TreeSet<String>();
+        for (var step : steps) {
+            for (var message : step.sent()) {
+                var reader = readers.get(message.dest);
+                if (reader == null || step.number > reader.number || !message.isMissingAt(reader)) {
+                    continue;
+                }
+                boolean isOfSymptom = step.kind != Step.Kind.TIMER
+                        && chain(step).stream().anyMatch(symptoms.steps()::contains);
+                if (seen.add(String.join(" ", message.src, message.dest, message.type, "" + isOfSymptom))) {
+                    add(
+                            step,
+                            isOfSymptom ? EVIDENCE : habits.isRoutine(step) ? CONTEXT / 2 : CONTEXT,
+                            message.dest + " had not received this " + message.type + " by #" + reader.number);
+                }
+            }
+        }
+    }
+
+    /** Weighs duplicated, overtaken and outdated messages that had an effect. */
+    private void weighDisorder() {
+        var newest = new TreeMap<String, Long>();
+        var restarts = new TreeMap<String, Long>();
+        var bodies = new LinkedHashMap<String, Step>();
+        for (var step : steps) {
+            var message = step.received;
+            if (step.kind == Step.Kind.RESTART) {
+                restarts.put(step.node, step.atNanos);
+            }
+            if (message == null || message.isFromClient()) {
+                continue;
+            }
+            var link = message.src + " " + message.dest;
+            boolean isOvertaken = newest.merge(link, message.sentNanos, Math::max) > message.sentNanos;
+            if (!past.get(step.number) || !habits.makesProgress(step)) {
+                continue;
+            }
+            var same = bodies.put(link + " " + message.type + message.body, step);
+            if (!message.deliveries.getFirst().equals(step)) {
+                add(step, EVIDENCE, "duplicate of #" + message.deliveries.getFirst().number);
+            } else if (same != null && !message.body.isEmpty() && message.inReplyTo < 0) {
+                add(step, HINT, "same message as in #" + same.number);
+            } else if (message.sentNanos < restarts.getOrDefault(step.node, 0L)) {
+                add(step, CONTEXT, "sent before the restart");
+            } else if (isOvertaken) {
+                add(step, HINT, "overtaken, sent " + Text.duration(step.atNanos - message.sentNanos) + " earlier");
+            }
+        }
+    }
+
+    /** Weighs restarts, the steps whose changes they undid, and the messages that were sent ahead of a lost write. */
+    private void weighCrashes() {
+        var writers = new LinkedHashMap<String, Step>();
+        for (var step : steps) {
+            for (var writer : step.unsynced) {
+                add(writer, writer.sent().isEmpty() ? HINT : 1.5 * EVIDENCE, "not synced before #" + step.number);
+                add(step, HINT, "");
+            }
+            if (step.kind == Step.Kind.RESTART && past.get(step.number)) {
+                add(step, step.changes.isEmpty() ? CONTEXT : EVIDENCE, "");
+                for (var change : habits.notable(step)) {
+                    var writer = writers.get(step.node + " " + change.path());
+                    if (writer != null && !writer.isStart()) {
+                        add(writer, HINT * habits.rarity(writer, change), "forgotten in #" + step.number);
+                    }
+                }
+            }
+            step.changes.forEach(change -> writers.put(step.node + " " + change.path(), step));
+        }
+    }
+
+    /** Weighs the decrease of a number or a size that otherwise grows, such as a commit index or a log. */
+    private void weighRegressions() {
+        var increases = new TreeMap<String, Integer>();
+        var decreases = new TreeMap<String, List<Step>>();
+        for (var step : steps) {
+            for (var change : step.isStart() ? List.<Change>of() : step.changes) {
+                var before = INTEGER.matcher(String.valueOf(change.before()));
+                var after = INTEGER.matcher(String.valueOf(change.after()));
+                if (!before.matches() || !after.matches()) {
+                    continue;
+                }
+                if (Long.parseLong(after.group(1)) > Long.parseLong(before.group(1))) {
+                    increases.merge(change.field(), 1, Integer::sum);
+                } else {
+                    decreases.computeIfAbsent(change.field(), absent -> new ArrayList<>()).add(step);
+                }
+            }
+        }
+        decreases.forEach((field, where) -> {
+            if (increases.getOrDefault(field, 0) >= 4 * where.size()) {
+                where.forEach(step -> add(step, HINT, field + " decreases"));
+            }
+        });
+    }
+
+    private List<Pick> pick() {
+        var weights = new LinkedHashMap<Step, Double>();
+        clues.forEach((step, all) -> weights.put(step, all.values().stream().reduce(0.0, Double::sum)));
+        var picks = new ArrayList<Pick>();
+        while (picks.size() < PICKS_MAX) {
+            weights.values().removeIf(weight -> weight < NEGLIGIBLE);
+            if (weights.isEmpty()) {
+                break;
+            }
+            var best = Collections.max(weights.entrySet(), Map.Entry.comparingByValue()).getKey();
+            weights.remove(best);
+            picks.add(new Pick(best, strongestReason(best)));
+            weights.replaceAll((step, weight) -> habits.of(step).equals(habits.of(best)) ? weight * 0.65 : weight);
+        }
+        return picks;
+    }
+
+    private String strongestReason(Step step) {
+        return Objects.requireNonNull(clues.get(step)).entrySet().stream()
+                .filter(clue -> !clue.getKey().isEmpty())
+                .max(Map.Entry.comparingByValue())
+                .map(Map.Entry::getKey)
+                .orElse("");
+    }
+}

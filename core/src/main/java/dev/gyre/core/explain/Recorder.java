@@ -1,0 +1,157 @@
+package dev.gyre.core.explain;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The record of one run. The host reports messages and faults here, and the activity of each node to its
+ * {@link NodeRecorder}. Recording has no effect on the run, so the steps have the same numbers in every replay.
+ */
+public final class Recorder {
+    /** Bounds the memory and the size of the page. Further steps are only counted. */
+    static final int STEPS_MAX = 120_000;
+
+    /** The number of values after which snapshots become shallow. Reading them takes a few seconds. */
+    private static final long DEEP_VALUES_MAX = 4_000_000;
+
+    private static final int DEEP_ENTRIES = 100;
+    private static final int SHALLOW_ENTRIES = 4;
+
+    final List<Step> steps = new ArrayList<>();
+    final List<Transmission> messages = new ArrayList<>();
+    final Sources sources = new Sources();
+    private final Map<String, NodeRecorder> nodes = new TreeMap<>();
+    private final Map<Object, Step> activeFaults = new LinkedHashMap<>();
+    private final Map<List<SourceLine>, List<SourceLine>> stacks = new LinkedHashMap<>();
+    private final int skipped;
+    private LongSupplier clock = () -> 0;
+    private int count;
+    private long valuesRead;
+    private int chosenStep;
+    private @Nullable Step chosen;
+
+    /** Creates a recorder for the beginning of a run. */
+    public Recorder() {
+        this(0);
+    }
+
+    private Recorder(int skipped) {
+        this.skipped = skipped;
+    }
+
+    /** Returns a recorder that keeps the end of the same run, if the run was too long for this one. */
+    public Optional<Recorder> forEnd() {
+        return count > skipped + STEPS_MAX ? Optional.of(new Recorder(count - STEPS_MAX)) : Optional.empty();
+    }
+
+    /** Sets the source of the run's time, in nanoseconds. */
+    public void useClock(LongSupplier nowNanos) {
+        clock = nowNanos;
+    }
+
+    /** Chooses the step that passes the {@link Breakpoint}. Zero chooses none. */
+    public Recorder stopAt(int step) {
+        chosenStep = step;
+        return this;
+    }
+
+    /** Returns a sentence about the chosen step after the run, which says so if no debugger could stop there. */
+    public String describeStop() {
+        if (chosen == null) {
+            return "There is no step " + chosenStep + ": choose one from 1 to " + count + ".";
+        }
+        if (chosen.kind == Step.Kind.FAULT || chosen.kind == Step.Kind.CRASH) {
+            return "Step " + chosenStep + " is a fault, which runs no code: choose a step of a node.";
+        }
+        return "Step " + chosenStep + " ran on " + chosen.node + ": " + chosen.title() + ". To stop there, debug with a"
+                + " breakpoint in the service that has the condition dev.gyre.core.simulation.Simulation.isAtStep().";
+    }
+
+    /** Returns the recorder of a node or a built-in service. */
+    public NodeRecorder node(String id) {
+        return nodes.computeIfAbsent(id, absent -> new NodeRecorder(this, id));
+    }
+
+    /** Records that a client or a node has sent a message. */
+    public Transmission sent(String src, String dest, JsonNode body) {
+        var message = new Transmission(nowNanos(), src, dest, body);
+        if (!message.isFromClient()) {
+            node(src).sent(message);
+        }
+        if (isKeeping()) {
+            messages.add(message);
+        }
+        return message;
+    }
+
+    /** Records a fault without a duration, or an action of the operator. */
+    public void note(String text) {
+        newStep("", Step.Kind.FAULT, text).untilNanos = nowNanos();
+    }
+
+    /** Records the beginning of a fault, which lasts until {@link #faultEnded} is called with an equal key. */
+    public void faultBegan(Object key, String text) {
+        faultEnded(key);
+        activeFaults.put(key, newStep("", Step.Kind.FAULT, text));
+    }
+
+    /** Records the end of a fault, if it is active. */
+    public void faultEnded(Object key) {
+        var fault = activeFaults.remove(key);
+        if (fault != null) {
+            fault.untilNanos = nowNanos();
+        }
+    }
+
+    /** Records the end of all active faults. */
+    public void healed() {
+        List.copyOf(activeFaults.keySet()).forEach(this::faultEnded);
+    }
+
+    /** Returns whether the current step is kept, rather than only counted. */
+    public boolean isKeeping() {
+        return (skipped == 0 || count > skipped) && count <= skipped + STEPS_MAX;
+    }
+
+    Step newStep(String node, Step.Kind kind, String label) {
+        var step = new Step(++count, nowNanos(), node, kind, label);
+        if (isKeeping()) {
+            steps.add(step);
+        }
+        if (isChosen(step)) {
+            chosen = step;
+        }
+        return step;
+    }
+
+    boolean isChosen(Step step) {
+        return step.number == chosenStep;
+    }
+
+    /** Returns the number of steps of the run, including those that were not kept. */
+    int count() {
+        return count;
+    }
+
+    long nowNanos() {
+        return clock.getAsLong();
+    }
+
+    List<SourceLine> callers() {
+        return stacks.computeIfAbsent(SourceLine.callers(sources), Function.identity());
+    }
+
+    Snapshot snapshot(Map<String, ?> roots) {
+        var snapshot = new Snapshot(roots, valuesRead < DEEP_VALUES_MAX ? DEEP_ENTRIES : SHALLOW_ENTRIES);
+        valuesRead += snapshot.size();
+        return snapshot;
+    }
+}

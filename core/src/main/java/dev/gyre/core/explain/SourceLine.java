@@ -1,0 +1,31 @@
+package dev.gyre.core.explain;
+
+import java.util.List;
+import java.util.Objects;
+
+/** A line of the user's code. */
+record SourceLine(String className, String method, String file, int line) {
+    /** Enough to get from a helper that sends or writes to the code that decided to. */
+    private static final int FRAMES_MAX = 5;
+
+    private static final StackWalker WALKER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+
+    static SourceLine of(StackTraceElement frame) {
+        var file = Objects.requireNonNullElse(frame.getFileName(), frame.getClassName());
+        return new SourceLine(frame.getClassName(), frame.getMethodName(), file, frame.getLineNumber());
+    }
+
+    /** Returns the user's frames in the current step, innermost first, and passes their classes to {@code sources}. */
+    static List<SourceLine> callers(Sources sources) {
+        var frames = WALKER.walk(all -> all.takeWhile(frame -> frame.getDeclaringClass() != Breakpoint.class)
+                .filter(frame -> Origin.of(frame.getDeclaringClass()) == Origin.USER)
+                .limit(FRAMES_MAX)
+                .toList());
+        frames.forEach(frame -> sources.searchNear(frame.getDeclaringClass()));
+        return frames.stream().map(frame -> of(frame.toStackTraceElement())).toList();
+    }
+
+    String place() {
+        return line > 0 ? file + ":" + line : file;
+    }
+}

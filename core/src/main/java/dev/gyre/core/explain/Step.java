@@ -1,0 +1,78 @@
+package dev.gyre.core.explain;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** One event of a recorded run, with everything that the node did in response. Steps are compared by identity. */
+final class Step {
+    enum Kind {
+        START,
+        RESTART,
+        MESSAGE,
+        TIMER,
+        SYNC,
+        /** Any other activity of a node, such as the completion of background work. */
+        TASK,
+        CRASH,
+        FAULT
+    }
+
+    /** The position in the run, counted from 1. */
+    final int number;
+
+    final long atNanos;
+
+    /** The id of the node, or the empty string for a fault. */
+    final String node;
+
+    final List<Effect> effects = new ArrayList<>(0);
+    Kind kind;
+
+    /** The type of the received message, or a description of any other event. */
+    String label;
+
+    /** The changed fields. Those of a restart are relative to the state before the crash. */
+    List<Change> changes = List.of();
+
+    @Nullable Transmission received;
+
+    /** The step that sent the message, set the timer or requested the sync. */
+    @Nullable Step trigger;
+
+    /** The time at which a fault ended. */
+    long untilNanos = Long.MAX_VALUE;
+
+    /** The steps whose writes had not been synced at the time of this crash. */
+    List<Step> unsynced = List.of();
+
+    Step(int number, long atNanos, String node, Kind kind, String label) {
+        this.number = number;
+        this.atNanos = atNanos;
+        this.node = node;
+        this.kind = kind;
+        this.label = label;
+    }
+
+    List<Transmission> sent() {
+        return effects.stream().flatMap(effect -> Stream.ofNullable(effect.message())).toList();
+    }
+
+    boolean has(Effect.Kind wanted) {
+        return effects.stream().anyMatch(effect -> effect.kind() == wanted);
+    }
+
+    boolean isStart() {
+        return kind == Kind.START || kind == Kind.RESTART;
+    }
+
+    boolean involvesClient() {
+        return (received != null && received.isFromClient()) || sent().stream().anyMatch(Transmission::isToClient);
+    }
+
+    /** Describes the event, such as <code>read {key: 1} from c2</code>. */
+    String title() {
+        return received == null ? label : received.summary() + " from " + received.src;
+    }
+}

@@ -1,0 +1,86 @@
+package dev.gyre.core.explain;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * The steps at which a failure became visible.
+ *
+ * @param steps the step that failed, or those that received and answered the operations of the verdict, in order
+ * @param messages the requests and replies of those steps
+ * @param isExact false if the verdict names nothing, so that the last operation stands in
+ */
+record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) {
+    /** Finds the symptoms in a run that has at least one step. */
+    static Symptoms of(Recorder run, List<Blame> blamed, long probesFromNanos) {
+        for (var step : run.steps) {
+            if (step.has(Effect.Kind.FAILURE)) {
+                return new Symptoms(List.of(step), Stream.ofNullable(step.received).toList(), true);
+            }
+        }
+        var replies = new TreeMap<String, Transmission>();
+        run.messages.stream()
+                .filter(Transmission::isToClient)
+                .forEach(reply -> replies.putIfAbsent(reply.dest + " " + reply.inReplyTo, reply));
+        Function<Transmission, Optional<Transmission>> replyTo =
+                request -> Optional.ofNullable(replies.get(request.src + " " + request.id));
+        var requests = run.messages.stream()
+                .filter(message -> message.isFromClient() && !message.deliveries.isEmpty())
+                .toList();
+        var named = new ArrayList<Transmission>();
+        for (var blame : blamed) {
+            requests.stream()
+                    .filter(request -> blame.covers(request) && !named.contains(request))
+                    .min(Comparator.comparingLong(
+                            request -> blame.distance(request, replyTo.apply(request).orElse(null))))
+                    .ifPresent(named::add);
+        }
+        boolean isExact = !named.isEmpty();
+        if (!isExact) {
+            requests.reversed().stream()
+                    .filter(request -> request.sentNanos < probesFromNanos)
+                    .findFirst()
+                    .ifPresent(named::add);
+        }
+        var steps = new TreeSet<Step>(Comparator.comparingInt(step -> step.number));
+        var messages = new ArrayList<>(named);
+        for (var request : named) {
+            steps.add(request.deliveries.getFirst());
+            replyTo.apply(request).ifPresent(messages::add);
+            replyTo.apply(request).map(reply -> reply.sender).ifPresent(steps::add);
+        }
+        return new Symptoms(steps.isEmpty() ? List.of(run.steps.getLast()) : List.copyOf(steps), messages, isExact);
+    }
+
+    Step failure() {
+        return steps.getLast();
+    }
+
+    /**
+     * Returns the numbers of the steps that happened before a symptom in Lamport's sense, and of the earlier faults. If
+     * the symptoms are not exact, any operation may be the wrong one, so all of them count.
+     */
+    BitSet causalPast(List<Step> all) {
+        var past = new BitSet();
+        var reached = new TreeSet<>(List.of(""));
+        steps.forEach(step -> past.set(step.number));
+        for (var step : all.reversed()) {
+            if (step.number <= failure().number
+                    && (past.get(step.number) || reached.contains(step.node) || (!isExact && step.involvesClient()))) {
+                past.set(step.number);
+                reached.add(step.node);
+                if (step.trigger != null) {
+                    past.set(step.trigger.number);
+                }
+            }
+        }
+        return past;
+    }
+}
