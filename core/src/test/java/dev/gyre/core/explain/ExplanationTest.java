@@ -1,0 +1,141 @@
+package dev.gyre.core.explain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.core.MemoryStorage;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ExplanationTest {
+    private static List<Step> top(int count, ScriptedRun run) {
+        return run.explain().picks.stream().limit(count).map(Ranking.Pick::step).toList();
+    }
+
+    @Test
+    void reportShowsTheLostMessageAndTheStaleFieldAmongHeartbeats() {
+        var lines = ConsoleReport.lines(ScriptedRun.staleRead(3, 1000, "old").explain());
+
+        assertThat(lines).hasSizeLessThanOrEqualTo(ConsoleReport.LINES_MAX);
+        assertThat(String.join("\n", lines))
+                .containsSubsequence(
+                        "n1: update {key: 7, value: \"old\"} from n0  (last change of values[7])",
+                        "fault: partition between n0 and n1, until",
+                        "(n1 had not received this update by #1011)",
+                        "values[7]: \"old\" → \"new\"",
+                        "to n1 (lost)  at ScriptedRun.java:",
+                        "► #1011",
+                        "sends read_ok {value: \"old\"} to c1");
+    }
+
+    @Test
+    void textOfAServiceCannotControlTheTerminal() {
+        var lines = ConsoleReport.lines(ScriptedRun.staleRead(3, 10, "a\033[2J\nb").explain());
+
+        assertThat(String.join("", lines)).contains("a [2J b").doesNotContain("\033", "\n");
+    }
+
+    @Test
+    void causalPastLeavesOutConcurrentAndLaterSteps() {
+        var run = new ScriptedRun(3);
+        var update = run.write(1, "a");
+        run.step("n0", store -> {});
+        run.deliver(update, store -> {});
+        run.read("n1", 1);
+        run.step("n1", store -> {});
+
+        assertThat(run.explain().past.stream()).containsExactly(1, 2, 4, 6, 7);
+    }
+
+    @Test
+    void restartPointsToTheStepThatItUndid() {
+        var run = new ScriptedRun(3);
+        var stored = run.step("n1", store -> store.values.put(1, "a"));
+        IntStream.range(0, 30).forEach(i -> run.step("n0", store -> store.values.put(i, "a")));
+        run.heartbeats(100);
+        run.recorder.node("n1").crashed(false);
+        var restart = run.start("n1");
+        var read = run.read("n1", 1);
+
+        assertThat(restart.changes).contains(new Change("values[1]", "\"a\"", null));
+        assertThat(top(3, run)).containsExactlyInAnyOrder(read, restart, stored);
+    }
+
+    @Test
+    void powerLossPointsToTheMessageThatWasSentBeforeASync() {
+        var run = new ScriptedRun(3);
+        var storage = run.recorder.node("n1").watch(new MemoryStorage());
+        var file = storage.open("log");
+        run.step("n1", store -> {
+            file.append(ByteBuffer.allocate(4));
+            run.send("n1", "n0", "ack", Map.of());
+            var unused = file.sync();
+        });
+        var early = run.step("n1", store -> {
+            file.append(ByteBuffer.allocate(4));
+            run.send("n1", "n0", "ack", Map.of());
+        });
+        run.recorder.node("n1").crashed(true);
+        var crash = run.recorder.steps.getLast();
+        var read = run.read("n2", 1);
+
+        assertThat(crash.unsynced).containsExactly(early);
+        assertThat(top(2, run)).containsExactly(read, early);
+    }
+
+    @Test
+    void duplicateMattersIfItChangesAField() {
+        var run = new ScriptedRun(3);
+        var update = run.write(1, "a");
+        run.deliver(update, store -> store.values.put(2, "a"));
+        var counted = run.deliver(update, store -> store.values.put(3, "a"));
+        run.deliver(update, store -> {});
+        var read = run.read("n1", 9);
+
+        assertThat(top(2, run)).containsExactly(read, counted);
+    }
+
+    @Test
+    void pointOfNoReturnIsTheFirstStepAfterWhichMostFuturesFail() {
+        var run = new ScriptedRun(1);
+        IntStream.range(0, 200).forEach(i -> run.write(i, "a"));
+        var decisive = run.recorder.steps.get(57);
+        var explanation = run.explain();
+
+        explanation.findNoReturn((shared, future) -> future < (shared < decisive.atNanos ? 2 : 11), () -> true);
+
+        assertThat(explanation.noReturn.failures).hasSizeLessThan(10);
+        assertThat(ConsoleReport.lines(explanation))
+                .anyMatch(line -> line.startsWith("◆ #58 "))
+                .endsWith("Point of no return: #58. Before it, 2 of 12 other futures fail; after it, 11.");
+    }
+
+    @Test
+    void noPointIsMarkedWithoutABudgetOrIfEveryFutureFails() {
+        var explanation = ScriptedRun.staleRead(3, 10, "old").explain();
+
+        explanation.findNoReturn((shared, future) -> true, () -> false);
+        assertThat(explanation.noReturn.describe()).isEmpty();
+
+        explanation.findNoReturn((shared, future) -> true, () -> true);
+        assertThat(explanation.noReturn.point()).isEmpty();
+        assertThat(explanation.noReturn.failures).containsEntry(0, NoReturn.FUTURES);
+    }
+
+    @Test
+    void secondRecordingKeepsTheEndOfALongRunWithItsNumbers() {
+        int steps = Recorder.STEPS_MAX + 10;
+        Consumer<Recorder> run = recorder -> IntStream.range(0, steps).forEach(i -> recorder.note("fault"));
+        var first = new Recorder();
+        run.accept(first);
+        var second = first.forEnd().orElseThrow();
+        run.accept(second);
+
+        assertThat(second.steps.getFirst().number).isEqualTo(11);
+        assertThat(second.steps.getLast().number).isEqualTo(steps);
+        assertThat(second.forEnd()).isEmpty();
+    }
+}
