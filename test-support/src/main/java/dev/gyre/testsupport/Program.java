@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Assumptions;
 /** An external program that some tests start. A test declares it with {@link Needs}. */
 public enum Program {
     APICURIO("apicurio-registry", ".ci/registry FOLDER, and put FOLDER on the PATH"),
+    CHROMIUM("chromium", "apt-get install chromium"),
     DUCKDB("duckdb", "micromamba install -c conda-forge duckdb-cli"),
     GIT("git", "apt-get install git"),
     IP("ip", "apt-get install iproute2"),
