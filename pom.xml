@@ -374,7 +374,7 @@
                 dev.gyre.workloads.json, dev.gyre.workloads.operator, dev.gyre.workloads.result,
                 dev.gyre.workloads.shrink, dev.gyre.workloads.simulate, dev.gyre.workloads.spec,
                 dev.gyre.workloads.sweep, dev.gyre.workloads.text,
-                dev.gyre.core.codec, dev.gyre.core.config, dev.gyre.core.disk,
+                dev.gyre.core.codec, dev.gyre.core.config, dev.gyre.core.disk, dev.gyre.core.explain,
                 dev.gyre.core.harness, dev.gyre.core.health, dev.gyre.core.host.realtime, dev.gyre.core.inspection,
                 dev.gyre.core.loop, dev.gyre.core.page, dev.gyre.core.types, dev.gyre.formats.mapping,
                 dev.gyre.raft.admin, dev.gyre.raft.engine, dev.gyre.stream.monitor,

@@ -49,6 +49,9 @@ module dev.gyre.core {
             dev.gyre.workloads;
     exports dev.gyre.core.disk to
             dev.gyre.stream;
+    exports dev.gyre.core.explain to
+            dev.gyre.maelstrom,
+            dev.gyre.raft;
     exports dev.gyre.core.harness to
             dev.gyre.junit,
             dev.gyre.maelstrom,

@@ -169,6 +169,7 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         var resources =
                 shared.forGroup(name, absentGroups.added(name), foundingPolicy.clusterState(), foundingPolicy.rule());
         var group = new Group<>(options, resources, events, this::leadershipChanged);
+        SimulatedRaft.show(group, SimulationHooks.of(node));
         var added = new HostedGroup<>(group, resources, logs.of(options), members);
         try {
             queues.afterQueued(name, () -> start(added));

@@ -7,12 +7,15 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.SimulationHooks;
+import dev.gyre.core.explain.Inspector;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.group.Group;
 import dev.gyre.raft.group.MembershipEditor;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -42,6 +45,30 @@ public record SimulatedRaft(NodeContext<?, ?> node, Group<?> group) implements A
         var early = new Compaction(
                 wanted.getAsInt(), RETAINED_BYTES, settings.compaction().chunkBytes());
         return options.settings(new RaftSettings(settings.timing(), settings.limits(), early, settings.leaseDrift()));
+    }
+
+    /** Shows the role, the term and the log positions of a group in the reports of failed simulations. */
+    static void show(Group<?> group, SimulationHooks hooks) {
+        if (hooks instanceof Inspector inspector) {
+            inspector.show(group.name().isEmpty() ? "raft" : "raft(" + group.name() + ")", () -> summary(group));
+        }
+    }
+
+    private static Map<String, Object> summary(Group<?> group) {
+        var summary = new LinkedHashMap<String, Object>();
+        if (group.isRunning()) {
+            var status = group.status();
+            var core = status.core();
+            summary.put("role", core.leadership().role());
+            summary.put("term", core.leadership().term());
+            summary.put("leader", core.leadership().leader());
+            summary.put("voters", String.join(" ", core.membership().voters()));
+            summary.put("lastIndex", core.last().index());
+            summary.put("commitIndex", core.commitIndex());
+            summary.put("appliedIndex", status.appliedIndex());
+            summary.put("snapshotIndex", core.snapshot().last().index());
+        }
+        return summary;
     }
 
     /**
