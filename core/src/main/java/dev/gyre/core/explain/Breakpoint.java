@@ -2,18 +2,13 @@ package dev.gyre.core.explain;
 
 /**
  * The place at which a debugger stops before a chosen step. Java has no statement that suspends a program, so the user
- * sets a breakpoint once: on the exception {@link Reached}, or in the service with the condition
+ * sets a breakpoint once: on the exception {@link StepReached}, or in the service with the condition
  * {@code Simulation.isAtStep()}.
  */
 public final class Breakpoint {
     private static final ThreadLocal<Boolean> IS_AT_STEP = ThreadLocal.withInitial(() -> false);
 
     private Breakpoint() {}
-
-    /** Thrown and caught just before the chosen step. */
-    static final class Reached extends Exception {
-        private static final long serialVersionUID = 1;
-    }
 
     /** Returns whether the current thread is running the chosen step. */
     public static boolean isAtStep() {
@@ -28,8 +23,8 @@ public final class Breakpoint {
         }
         IS_AT_STEP.set(true);
         try {
-            throw new Reached();
-        } catch (Reached expected) {
+            throw new StepReached();
+        } catch (StepReached expected) {
             step.run(); // Set a breakpoint in your service now, and resume.
         } finally {
             IS_AT_STEP.remove();

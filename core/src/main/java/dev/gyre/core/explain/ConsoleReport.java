@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /** Writes the steps that matter most, as many as fit on one screen between a verdict and a replay command. */
 public final class ConsoleReport {
-    static final int LINES_MAX = 32;
+    static final int LINES_MAX = 30;
     private static final int WIDTH = 120;
     private static final int EFFECTS_MAX = 3;
     private static final int FRAMES_MAX = 3;
@@ -41,7 +41,7 @@ public final class ConsoleReport {
                 room -= block.size();
             }
         }
-        return Stream.concat(blocks.values().stream().flatMap(List::stream), explanation.noReturn.describe().stream())
+        return Stream.concat(blocks.values().stream().flatMap(List::stream), explanation.stop.or(explanation.noReturn::describe).stream())
                 .map(line -> CONTROL.matcher(line).replaceAll(" "))
                 .toList();
     }

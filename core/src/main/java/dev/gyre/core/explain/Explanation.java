@@ -3,6 +3,7 @@ package dev.gyre.core.explain;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
@@ -18,18 +19,19 @@ public final class Explanation {
 
     NoReturn noReturn = new NoReturn();
 
+    /** A sentence about the step that was chosen for a debugger. */
+    Optional<String> stop = Optional.empty();
+
     /**
      * Analyzes a run that has ended. If a node has failed, that is the failure. Otherwise it is the last of the blamed
      * operations, or of all operations if none is blamed.
-     *
-     * @param probesFromNanos the time from which requests only check that the cluster has recovered
      */
-    public Explanation(Recorder run, List<Blame> blamed, long probesFromNanos) {
+    public Explanation(Recorder run, List<Blame> blamed) {
         if (run.steps.isEmpty()) {
             run.note("the run ends before any node has taken a step");
         }
         this.run = run;
-        this.symptoms = Symptoms.of(run, blamed, probesFromNanos);
+        this.symptoms = Symptoms.of(run, blamed);
         this.habits = new Habits(run.steps);
         this.past = symptoms.causalPast(run.steps);
         this.picks = new ArrayList<>(Ranking.of(run.steps, symptoms, past, habits));

@@ -19,8 +19,17 @@ import java.util.regex.Pattern;
 public record FailurePage(String title, String verdict, String replay, String stop) {
     private static final Pattern INCLUDE = Pattern.compile("/\\* include (\\S+) \\*/");
 
-    /** Writes the page, and creates its folder if necessary. */
-    public void write(Explanation explanation, Path file) throws IOException {
+    /** Writes the page, and returns a line with its address. An error must not hide the failure, so it is returned too. */
+    public String publish(Explanation explanation, Path file) {
+        try {
+            write(explanation, file);
+            return "Page: " + file.toAbsolutePath().normalize().toUri();
+        } catch (IOException e) {
+            return "The page " + file + " could not be written: " + e;
+        }
+    }
+
+    void write(Explanation explanation, Path file) throws IOException {
         var data = PageData.of(explanation)
                 .put("title", title)
                 .put("verdict", verdict)

@@ -80,7 +80,7 @@ public final class NoReturn {
         var ofAll = " of " + FUTURES + " other futures fail";
         if (point == null) {
             return Optional.ofNullable(failures.get(0))
-                    .map(failed -> "The failure does not depend on timing: " + failed + ofAll + " from the start.");
+                    .map(failed -> "The failure is likely from the start: " + failed + ofAll + ", without any fault.");
         }
         var after = failures.get(point.number);
         var before = failures.lowerEntry(point.number);

@@ -42,13 +42,13 @@ public final class NodeRecorder implements LoopObserver, Inspector {
         this.id = id;
     }
 
-    /** Runs and records a step. The calls that {@code code} makes to this recorder say what the event was. */
-    public void run(Runnable code) {
+    /** Runs and records a step. The calls that {@code code} makes to this recorder may refine its label. */
+    public void run(String label, Runnable code) {
         if (isInStep) {
             code.run();
             return;
         }
-        var step = begin("background work");
+        var step = begin(label);
         isInStep = true;
         try {
             Breakpoint.run(code, run.isChosen(step));
@@ -103,7 +103,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     /** Sets the state machine of a group, which is shown if the service that holds it is one of Gyre's. */
     public void replicates(String group, Object stateMachine) {
         if (!roots.containsKey("")) {
-            roots.put(group.isEmpty() ? "state" : "state of " + group, stateMachine);
+            roots.put("state(" + group + ")", stateMachine);
         }
     }
 

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -28,9 +29,14 @@ public final class Recorder {
     final List<Step> steps = new ArrayList<>();
     final List<Transmission> messages = new ArrayList<>();
     final Sources sources = new Sources();
+    long probesFromNanos = Long.MAX_VALUE;
     private final Map<String, NodeRecorder> nodes = new TreeMap<>();
     private final Map<Object, Step> activeFaults = new LinkedHashMap<>();
     private final Map<List<SourceLine>, List<SourceLine>> stacks = new LinkedHashMap<>();
+
+    /** The number of every thousandth step by its time, including the steps that are not kept. */
+    private final NavigableMap<Long, Integer> milestones = new TreeMap<>();
+
     private final int skipped;
     private LongSupplier clock = () -> 0;
     private int count;
@@ -47,9 +53,12 @@ public final class Recorder {
         this.skipped = skipped;
     }
 
-    /** Returns a recorder that keeps the end of the same run, if the run was too long for this one. */
-    public Optional<Recorder> forEnd() {
-        return count > skipped + STEPS_MAX ? Optional.of(new Recorder(count - STEPS_MAX)) : Optional.empty();
+    /** Returns a recorder that keeps the steps up to the failure, if those were too many for this one. */
+    public Optional<Recorder> forEnd(List<Blame> blamed) {
+        long failedNanos = blamed.stream().mapToLong(Blame::completedNanos).max().orElse(Long.MAX_VALUE);
+        var later = milestones.higherEntry(failedNanos);
+        int last = later == null ? count : later.getValue();
+        return last > skipped + STEPS_MAX ? Optional.of(new Recorder(last - STEPS_MAX)) : Optional.empty();
     }
 
     /** Sets the source of the run's time, in nanoseconds. */
@@ -71,8 +80,8 @@ public final class Recorder {
         if (chosen.kind == Step.Kind.FAULT || chosen.kind == Step.Kind.CRASH) {
             return "Step " + chosenStep + " is a fault, which runs no code: choose a step of a node.";
         }
-        return "Step " + chosenStep + " ran on " + chosen.node + ": " + chosen.title() + ". To stop there, debug with a"
-                + " breakpoint in the service that has the condition dev.gyre.core.simulation.Simulation.isAtStep().";
+        return "Step " + chosenStep + " ran on " + chosen.node + ": " + chosen.title() + ". To stop there, set a"
+                + " breakpoint on the caught exception " + StepReached.class.getName() + ".";
     }
 
     /** Returns the recorder of a node or a built-in service. */
@@ -97,10 +106,18 @@ public final class Recorder {
         newStep("", Step.Kind.FAULT, text).untilNanos = nowNanos();
     }
 
-    /** Records the beginning of a fault, which lasts until {@link #faultEnded} is called with an equal key. */
+    /**
+     * Records the beginning of a fault, which lasts until {@link #faultEnded} is called with an equal key. A second call
+     * at the same time replaces the text, so a fault can be recorded before its effects and described after them.
+     */
     public void faultBegan(Object key, String text) {
-        faultEnded(key);
-        activeFaults.put(key, newStep("", Step.Kind.FAULT, text));
+        var active = activeFaults.get(key);
+        if (active != null && active.atNanos == nowNanos()) {
+            active.label = text;
+        } else {
+            faultEnded(key);
+            activeFaults.put(key, newStep("", Step.Kind.FAULT, text));
+        }
     }
 
     /** Records the end of a fault, if it is active. */
@@ -116,6 +133,16 @@ public final class Recorder {
         List.copyOf(activeFaults.keySet()).forEach(this::faultEnded);
     }
 
+    /** Records that requests from now on only check whether the cluster has recovered. */
+    public void probesBegan() {
+        probesFromNanos = Math.min(probesFromNanos, nowNanos());
+    }
+
+    /** Records that the probes have failed, which makes them the symptom. */
+    public void probesFailed() {
+        probesFromNanos = Long.MAX_VALUE;
+    }
+
     /** Returns whether the current step is kept, rather than only counted. */
     public boolean isKeeping() {
         return (skipped == 0 || count > skipped) && count <= skipped + STEPS_MAX;
@@ -125,6 +152,9 @@ public final class Recorder {
         var step = new Step(++count, nowNanos(), node, kind, label);
         if (isKeeping()) {
             steps.add(step);
+        }
+        if (count % 1000 == 0) {
+            milestones.putIfAbsent(step.atNanos, count);
         }
         if (isChosen(step)) {
             chosen = step;

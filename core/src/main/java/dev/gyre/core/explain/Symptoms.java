@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) {
     /** Finds the symptoms in a run that has at least one step. */
-    static Symptoms of(Recorder run, List<Blame> blamed, long probesFromNanos) {
+    static Symptoms of(Recorder run, List<Blame> blamed) {
         for (var step : run.steps) {
             if (step.has(Effect.Kind.FAILURE)) {
                 return new Symptoms(List.of(step), Stream.ofNullable(step.received).toList(), true);
@@ -45,7 +45,7 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) 
         boolean isExact = !named.isEmpty();
         if (!isExact) {
             requests.reversed().stream()
-                    .filter(request -> request.sentNanos < probesFromNanos)
+                    .filter(request -> request.sentNanos < run.probesFromNanos)
                     .findFirst()
                     .ifPresent(named::add);
         }

@@ -131,11 +131,11 @@ class ExplanationTest {
         Consumer<Recorder> run = recorder -> IntStream.range(0, steps).forEach(i -> recorder.note("fault"));
         var first = new Recorder();
         run.accept(first);
-        var second = first.forEnd().orElseThrow();
+        var second = first.forEnd(List.of()).orElseThrow();
         run.accept(second);
 
         assertThat(second.steps.getFirst().number).isEqualTo(11);
         assertThat(second.steps.getLast().number).isEqualTo(steps);
-        assertThat(second.forEnd()).isEmpty();
+        assertThat(second.forEnd(List.of())).isEmpty();
     }
 }

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 
 /** A run whose steps a test dictates. Each step takes a millisecond. */
 final class ScriptedRun {
-    final Recorder recorder;
+    final Recorder recorder = new Recorder();
     private final Map<String, Store> stores = new TreeMap<>();
     private final List<Blame> blamed = new ArrayList<>();
     private long nowNanos;
@@ -24,11 +24,6 @@ final class ScriptedRun {
     }
 
     ScriptedRun(int nodes) {
-        this(nodes, new Recorder());
-    }
-
-    ScriptedRun(int nodes, Recorder recorder) {
-        this.recorder = recorder;
         recorder.useClock(() -> nowNanos);
         IntStream.range(0, nodes).forEach(i -> start("n" + i));
     }
@@ -60,7 +55,7 @@ final class ScriptedRun {
 
     Step step(String node, Consumer<Store> code) {
         nowNanos += 1_000_000;
-        recorder.node(node).run(() -> code.accept(Objects.requireNonNull(stores.get(node))));
+        recorder.node(node).run("task", () -> code.accept(Objects.requireNonNull(stores.get(node))));
         return recorder.steps.getLast();
     }
 
@@ -116,6 +111,6 @@ final class ScriptedRun {
     }
 
     Explanation explain() {
-        return new Explanation(recorder, blamed, Long.MAX_VALUE);
+        return new Explanation(recorder, blamed);
     }
 }

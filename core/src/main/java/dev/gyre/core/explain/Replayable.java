@@ -1,0 +1,14 @@
+package dev.gyre.core.explain;
+
+import java.util.List;
+
+/** A failed simulation that can be repeated. */
+public interface Replayable {
+    /** Repeats the run, and returns whether it fails in the same way. */
+    boolean fails(Rerun rerun);
+
+    /** Returns the operations that the verdict names. */
+    default List<Blame> blamed() {
+        return List.of();
+    }
+}

@@ -1,0 +1,50 @@
+package dev.gyre.core.explain;
+
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.LongSupplier;
+
+/** The purpose for which a failed run is repeated: to record it, or to give it another future from some time on. */
+public final class Rerun {
+    private final Optional<Recorder> recorder;
+    private final long sharedNanos;
+    private final int future;
+    private LongSupplier clock = () -> Long.MIN_VALUE;
+
+    private Rerun(Optional<Recorder> recorder, long sharedNanos, int future) {
+        this.recorder = recorder;
+        this.sharedNanos = sharedNanos;
+        this.future = future;
+    }
+
+    /** Returns an exact repetition that reports to {@code recorder}. */
+    public static Rerun recorded(Recorder recorder) {
+        return new Rerun(Optional.of(recorder), Long.MAX_VALUE, 0);
+    }
+
+    /** Returns a run that is the same up to and including {@code sharedNanos}. See {@link #hasDiverged}. */
+    public static Rerun diverging(long sharedNanos, int future) {
+        return new Rerun(Optional.empty(), sharedNanos, future);
+    }
+
+    /** Starts the run. The choices that were made before, such as the size of the cluster, never diverge. */
+    public void start(LongSupplier nowNanos) {
+        clock = nowNanos;
+        recorder.ifPresent(it -> it.useClock(nowNanos));
+    }
+
+    /** Returns the recorder, if the run is recorded. */
+    public Optional<Recorder> recorder() {
+        return recorder;
+    }
+
+    /** Returns whether the other future has begun, which has its own random numbers and no further faults. */
+    public boolean hasDiverged() {
+        return clock.getAsLong() > sharedNanos;
+    }
+
+    /** Returns the random number to use in place of one that the failed run drew. */
+    public long vary(long drawn) {
+        return hasDiverged() ? new SplittableRandom(drawn + future).nextLong() : drawn;
+    }
+}
