@@ -50,8 +50,10 @@ module dev.gyre.core {
     exports dev.gyre.core.disk to
             dev.gyre.stream;
     exports dev.gyre.core.explain to
+            dev.gyre.junit,
             dev.gyre.maelstrom,
-            dev.gyre.raft;
+            dev.gyre.raft,
+            dev.gyre.workloads;
     exports dev.gyre.core.harness to
             dev.gyre.junit,
             dev.gyre.maelstrom,

@@ -1,6 +1,7 @@
 package dev.gyre.junit;
 
 import dev.gyre.core.Internal;
+import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.SecondJvm;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationFailure;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -80,6 +82,7 @@ public final class SimulationExtension implements ParameterResolver, AfterTestEx
                 })
                 .seeds(List.copyOf(seeds))
                 .beforeEachRun(seed -> store.put(HAS_RUN, true))
+                .pages(pages(context))
                 .replayCommand(seed -> replayCommand(context, seed));
         replayedSeed(context).ifPresent(simulation::replaying);
         if (context.getConfigurationParameter(SECOND_JVM, Boolean::valueOf).orElse(true)) {
@@ -119,6 +122,18 @@ public final class SimulationExtension implements ParameterResolver, AfterTestEx
         } catch (IOException e) {
             throw new ExtensionConfigurationException("cannot read the saved failing seed: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the test's own folder for pages, by default within the output of Maven or Gradle. */
+    private static Path pages(ExtensionContext context) {
+        var root = context.getConfigurationParameter(Reporting.PAGES, Path::of)
+                .orElseGet(() -> Stream.of("target", "build")
+                        .map(Path::of)
+                        .filter(Files::isDirectory)
+                        .findFirst()
+                        .orElse(Path.of(".gyre"))
+                        .resolve("failures"));
+        return root.resolve(seed(context).file().getFileName());
     }
 
     private static FailedSeedFile seed(ExtensionContext context) {

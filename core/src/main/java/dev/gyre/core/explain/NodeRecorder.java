@@ -24,6 +24,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     private static final long REACTION_NANOS = 5_000_000;
 
     private static final int SIGNAL_MAX = 120;
+    private static final int FAILURE_MAX = 2000;
     private static final String UNNAMED_TIMER = "timer";
 
     private final Recorder run;
@@ -35,7 +36,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     private Snapshot state = new Snapshot(roots, 0);
     private @Nullable Step last;
     private boolean isInStep;
-    private boolean hasCrashed;
+    private boolean hasStarted;
 
     NodeRecorder(Recorder run, String id) {
         this.run = run;
@@ -89,7 +90,8 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     public void starting() {
         roots.clear();
         summaries.clear();
-        event(hasCrashed ? Step.Kind.RESTART : Step.Kind.START, hasCrashed ? "restarts" : "starts", null);
+        event(hasStarted ? Step.Kind.RESTART : Step.Kind.START, hasStarted ? "restarts" : "starts", null);
+        hasStarted = true;
     }
 
     /** Sets the service, whose fields are read after each step. */
@@ -214,7 +216,10 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     /** Records that the node's latest step threw an exception or broke an invariant. */
     public void failed(String text, List<StackTraceElement> frames) {
         var stack = frames.stream().map(SourceLine::of).toList();
-        (last == null ? begin("fails") : last).effects.add(new Effect(Effect.Kind.FAILURE, text, stack, null));
+        var step = last == null ? begin("fails") : last;
+        if (!step.has(Effect.Kind.FAILURE)) {
+            step.effects.add(new Effect(Effect.Kind.FAILURE, Text.abridged(text, FAILURE_MAX), stack, null));
+        }
     }
 
     /**
@@ -223,7 +228,6 @@ public final class NodeRecorder implements LoopObserver, Inspector {
      * @param losesPower whether writes that were not synced may be lost
      */
     public void crashed(boolean losesPower) {
-        hasCrashed = true;
         timers.clear();
         var crash = run.newStep(id, Step.Kind.CRASH, losesPower ? "loses power" : "crashes");
         if (losesPower) {

@@ -2,6 +2,7 @@ package dev.gyre.core.explain;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ public final class Recorder {
     final Sources sources = new Sources();
     long probesFromNanos = Long.MAX_VALUE;
     private final Map<String, NodeRecorder> nodes = new TreeMap<>();
-    private final Map<Object, Step> activeFaults = new LinkedHashMap<>();
+    private final Map<String, Step> activeFaults = new LinkedHashMap<>();
     private final Map<List<SourceLine>, List<SourceLine>> stacks = new LinkedHashMap<>();
 
     /** The number of every thousandth step by its time, including the steps that are not kept. */
@@ -106,41 +107,38 @@ public final class Recorder {
         newStep("", Step.Kind.FAULT, text).untilNanos = nowNanos();
     }
 
-    /**
-     * Records the beginning of a fault, which lasts until {@link #faultEnded} is called with an equal key. A second call
-     * at the same time replaces the text, so a fault can be recorded before its effects and described after them.
-     */
-    public void faultBegan(Object key, String text) {
-        var active = activeFaults.get(key);
-        if (active != null && active.atNanos == nowNanos()) {
-            active.label = text;
-        } else {
-            faultEnded(key);
-            activeFaults.put(key, newStep("", Step.Kind.FAULT, text));
+    /** Records the beginning of a fault, which lasts until {@link #faultEnded} is called with an equal key. */
+    public void faultBegan(String key, String text) {
+        faultEnded(key);
+        var fault = newStep("", Step.Kind.FAULT, text);
+        activeFaults.put(key, fault);
+        // The nemesis reports a fault after it has struck, but a reader expects it before the crashes that it caused.
+        for (int i = steps.size() - 2; i >= 0 && isKeeping(); i--) {
+            var crash = steps.get(i);
+            if (crash.kind != Step.Kind.CRASH || crash.atNanos != fault.atNanos) {
+                break;
+            }
+            fault.number = crash.number++;
+            Collections.swap(steps, i, i + 1);
         }
     }
 
     /** Records the end of a fault, if it is active. */
-    public void faultEnded(Object key) {
+    public void faultEnded(String key) {
         var fault = activeFaults.remove(key);
         if (fault != null) {
             fault.untilNanos = nowNanos();
         }
     }
 
-    /** Records the end of all active faults. */
-    public void healed() {
-        List.copyOf(activeFaults.keySet()).forEach(this::faultEnded);
+    /** Records the end of all faults whose keys start with {@code prefix}. */
+    public void faultsEnded(String prefix) {
+        List.copyOf(activeFaults.keySet()).stream().filter(key -> key.startsWith(prefix)).forEach(this::faultEnded);
     }
 
-    /** Records that requests from now on only check whether the cluster has recovered. */
-    public void probesBegan() {
-        probesFromNanos = Math.min(probesFromNanos, nowNanos());
-    }
-
-    /** Records that the probes have failed, which makes them the symptom. */
-    public void probesFailed() {
-        probesFromNanos = Long.MAX_VALUE;
+    /** Records that the requests from a time on only confirmed that the cluster has recovered. */
+    public void probesPassed(long fromNanos) {
+        probesFromNanos = fromNanos;
     }
 
     /** Returns whether the current step is kept, rather than only counted. */

@@ -7,6 +7,9 @@ public interface Replayable {
     /** Repeats the run, and returns whether it fails in the same way. */
     boolean fails(Rerun rerun);
 
+    /** Returns whether the run can be given other futures, which takes a script from which to remove faults. */
+    boolean hasFutures();
+
     /** Returns the operations that the verdict names. */
     default List<Blame> blamed() {
         return List.of();

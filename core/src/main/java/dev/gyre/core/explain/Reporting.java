@@ -75,7 +75,7 @@ public record Reporting(Optional<Path> pages, Duration futuresTime, int step, Op
         var explanation = new Explanation(end.orElse(recorder), run.blamed());
         if (step > 0) {
             explanation.stop = Optional.of(recorder.describeStop());
-        } else if (pages.isPresent()) {
+        } else if (pages.isPresent() && run.hasFutures()) {
             var budget = new ShrinkBudget(Integer.MAX_VALUE, futuresTime, Long.MAX_VALUE, progress -> {});
             explanation.findNoReturn(
                     (sharedNanos, future) -> run.fails(Rerun.diverging(sharedNanos, future)),

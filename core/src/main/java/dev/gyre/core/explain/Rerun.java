@@ -22,7 +22,7 @@ public final class Rerun {
         return new Rerun(Optional.of(recorder), Long.MAX_VALUE, 0);
     }
 
-    /** Returns a run that is the same up to and including {@code sharedNanos}. See {@link #hasDiverged}. */
+    /** Returns a run that is the same up to and including {@code sharedNanos}, and then has other random numbers. */
     public static Rerun diverging(long sharedNanos, int future) {
         return new Rerun(Optional.empty(), sharedNanos, future);
     }
@@ -38,13 +38,13 @@ public final class Rerun {
         return recorder;
     }
 
-    /** Returns whether the other future has begun, which has its own random numbers and no further faults. */
-    public boolean hasDiverged() {
-        return clock.getAsLong() > sharedNanos;
+    /** Returns whether a time belongs to the part that is repeated exactly. No fault may begin later. */
+    public boolean shares(long atNanos) {
+        return atNanos <= sharedNanos;
     }
 
     /** Returns the random number to use in place of one that the failed run drew. */
     public long vary(long drawn) {
-        return hasDiverged() ? new SplittableRandom(drawn + future).nextLong() : drawn;
+        return shares(clock.getAsLong()) ? drawn : new SplittableRandom(drawn + future).nextLong();
     }
 }

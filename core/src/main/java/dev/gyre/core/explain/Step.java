@@ -20,7 +20,7 @@ final class Step {
     }
 
     /** The position in the run, counted from 1. */
-    final int number;
+    int number;
 
     final long atNanos;
 

@@ -35,7 +35,8 @@ public final class Transmission {
     @Nullable Step sender;
     @Nullable String loss;
 
-    Transmission(long sentNanos, String src, String dest, JsonNode json) {
+    /** Creates a message whose sender is unknown. {@link Recorder#sent} creates the others. */
+    public Transmission(long sentNanos, String src, String dest, JsonNode json) {
         this.sentNanos = sentNanos;
         this.src = src;
         this.dest = dest;

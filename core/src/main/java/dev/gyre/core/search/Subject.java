@@ -1,5 +1,6 @@
 package dev.gyre.core.search;
 
+import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.simulation.SimulationFailure;
 import java.util.Optional;
@@ -21,7 +22,7 @@ public interface Subject<T extends Trial> {
     void count(Sweep.Seed<T> passed);
 
     /** Returns the report of a failed seed, after shrinking it if there is a budget for that. */
-    SimulationFailure explain(Sweep.Seed<T> failed, Optional<ShrinkBudget> budget);
+    SimulationFailure explain(Sweep.Seed<T> failed, Optional<ShrinkBudget> budget, Reporting reporting);
 
     /**
      * Ends a sweep whose seeds have all passed.

@@ -21,6 +21,11 @@ record Attempt(long seed, Optional<String> command, ScenarioScript script, RunLo
         return new Report(seed, log.trace().hash(), log.trace().events(), simulated, script.plan());
     }
 
+    /** Returns this result with the script that the run was given, which includes the parts that it never reached. */
+    Attempt following(ScenarioScript given) {
+        return new Attempt(seed, command, given, log, failure);
+    }
+
     @Override
     public boolean hasFailed() {
         return failure.isPresent();

@@ -1,5 +1,9 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.explain.ConsoleReport;
+import dev.gyre.core.explain.Explanation;
+import dev.gyre.core.explain.Reporting;
+import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.search.Trial;
 import dev.gyre.core.simulation.RunLog.Note;
 import java.io.FileDescriptor;
@@ -9,12 +13,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Writes the messages of a simulation's failures. Each has the same order: what failed, how the run got there, the file
- * and line, and the command that replays it.
+ * Writes the messages of a simulation's failures. Each has the same order: what failed, how the run got there, and
+ * the command that replays it.
  */
 final class FailureReport {
     /** Follows the first difference between two runs of a sweep. */
@@ -44,23 +49,19 @@ final class FailureReport {
                 .finish();
     }
 
-    /**
-     * Returns the failure of a shrunk run, with its story.
-     *
-     * @param before the size of the original run
-     * @param after the size of this one
-     * @param isMinimal whether the shrinker ran out of ideas, rather than out of its budget
-     */
+    /** Returns the failure of a whole run, with the steps that matter. */
+    static SimulationFailure explained(Attempt failed, Explanation explanation, Reporting reporting) {
+        return new FailureReport(failed).verdict().steps(explanation, reporting, Optional.empty());
+    }
+
+    /** Returns the failure of a run that was shrunk from {@code whole}, with the steps that matter. */
     static SimulationFailure shrunk(
-            Attempt narrated, String before, String after, boolean isMinimal, List<String> nodes) {
-        var report = new FailureReport(narrated)
-                .add("seed " + narrated.seed() + " fails; run(" + narrated.seed() + ", …) replays it")
-                .check()
-                .add("")
-                .add("Shrunk from " + before + " to " + after
-                        + (isMinimal ? ":" : ", when the shrinkTime or the shrinkRuns were spent:"));
-        narrated.log().story().orElseThrow().lines(nodes, 0).forEach(report::add);
-        return report.finish();
+            Attempt shrunk, ScenarioScript whole, ShrinkBudget budget, Explanation explanation, Reporting reporting) {
+        return new FailureReport(shrunk)
+                .verdict()
+                .add("Shrunk from " + whole.describeSize() + " to " + shrunk.script().describeSize()
+                        + (budget.isSpent() ? ", when the shrinkTime or the shrinkRuns were spent:" : ":"))
+                .steps(explanation, reporting, Optional.of(budget));
     }
 
     static SimulationFailure notDeterministic(long seed, Trial second, String difference, Optional<String> command) {
@@ -95,8 +96,24 @@ final class FailureReport {
     }
 
     private FailureReport check() {
+        return add(message());
+    }
+
+    private String message() {
         var failure = attempt.failure().orElseThrow();
-        return add(failure.getMessage() == null ? failure.toString() : failure.getMessage());
+        return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    }
+
+    private FailureReport verdict() {
+        add("seed " + attempt.seed() + " fails; run(" + attempt.seed() + ", …) replays it").check();
+        attempt.failure().ifPresent(this::place);
+        return add("");
+    }
+
+    private SimulationFailure steps(Explanation explanation, Reporting reporting, Optional<ShrinkBudget> shrinking) {
+        lines.addAll(ConsoleReport.lines(explanation));
+        add("").add(reporting.writePage(explanation, attempt.seed(), message().strip(), attempt.command(), shrinking));
+        return toFailure();
     }
 
     private FailureReport whole() {
@@ -133,7 +150,11 @@ final class FailureReport {
 
     private SimulationFailure finish() {
         attempt.failure().ifPresent(this::place);
-        attempt.command().ifPresent(command -> add("").add("Replay: " + command));
+        return (attempt.command().isPresent() ? add("") : this).toFailure();
+    }
+
+    private SimulationFailure toFailure() {
+        attempt.command().ifPresent(command -> add("Replay: " + command));
         var message = String.join("\n", lines);
         return attempt.failure()
                 .map(cause -> new SimulationFailure(attempt.seed(), message, cause))

@@ -63,7 +63,7 @@ public record Letter(String src, String dest, String type, OptionalLong msgId, O
                 .orElse("");
     }
 
-    private Optional<ObjectNode> body() {
+    Optional<ObjectNode> body() {
         try {
             return Optional.of(toBody());
         } catch (IllegalArgumentException | ClassCastException notJson) {

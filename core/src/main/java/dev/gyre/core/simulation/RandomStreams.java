@@ -1,5 +1,7 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
+import dev.gyre.core.explain.Rerun;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
@@ -19,26 +21,40 @@ public final class RandomStreams {
     private final long seed;
     private final @Nullable Choices replayed;
     private final @Nullable Choices record;
+    private final @Nullable Rerun rerun;
 
     /** Creates the streams for {@code seed}, which may be any number. */
     public RandomStreams(long seed) {
-        this(seed, null, null);
+        this(seed, null, null, null);
     }
 
-    private RandomStreams(long seed, @Nullable Choices replayed, @Nullable Choices record) {
+    private RandomStreams(long seed, @Nullable Choices replayed, @Nullable Choices record, @Nullable Rerun rerun) {
         this.seed = seed;
         this.replayed = replayed;
         this.record = record;
+        this.rerun = rerun;
     }
 
     /** Returns streams that yield the recorded values, and 0 once those are exhausted. */
     public static RandomStreams replaying(Choices choices) {
-        return new RandomStreams(0, choices, new Choices());
+        return new RandomStreams(0, choices, new Choices(), null);
     }
 
     /** Returns streams with the same values that also append every value drawn to {@code choices}. */
     public RandomStreams recordingTo(Choices choices) {
-        return new RandomStreams(seed, replayed, choices);
+        return new RandomStreams(seed, replayed, choices, rerun);
+    }
+
+    /**
+     * Returns these streams with the numbers of a repeated run, which may differ from some time on.
+     *
+     * @hidden
+     * @since 0.4.0
+     */
+    @Internal
+    @SuppressWarnings("exports")
+    public RandomStreams varying(Rerun repeated) {
+        return new RandomStreams(seed, replayed, record, repeated);
     }
 
     /** Returns the seed, or 0 if these streams replay recorded choices. */
@@ -67,7 +83,8 @@ public final class RandomStreams {
         }
         // One step of the generator mixes the sum well, so that related purposes share nothing.
         var random = new SplittableRandom(new SplittableRandom(seed ^ (hash * SPREAD)).nextLong());
-        return random::nextLong;
+        var repeated = rerun;
+        return repeated == null ? random::nextLong : () -> repeated.vary(random.nextLong());
     }
 
     /**

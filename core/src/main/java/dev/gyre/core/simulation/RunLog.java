@@ -1,13 +1,15 @@
 package dev.gyre.core.simulation;
 
 import dev.gyre.core.InvariantViolation;
+import dev.gyre.core.explain.Rerun;
+import dev.gyre.core.nemesis.Nemesis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that is recorded about one run. Every run has a trace and a summary. A transcript or a story costs time and
+ * Everything that is recorded about one run. Every run has a trace and a summary. A transcript or a replay costs time and
  * memory, so a run has one only if it is compared with another or shown to the user. Not thread-safe.
  */
 final class RunLog implements SimulatedNetwork.Observer {
@@ -17,7 +19,8 @@ final class RunLog implements SimulatedNetwork.Observer {
     private final List<Note> operations = new ArrayList<>();
     private final LogTail output = new LogTail();
     private @Nullable Transcript transcript;
-    private @Nullable MessageStory story;
+    private final List<Long> strikeNanos = new ArrayList<>();
+    private Optional<Rerun> rerun = Optional.empty();
     private boolean transcribesEveryState;
     private boolean capturesOutput;
     private Optional<NodeFailure> nodeFailure = Optional.empty();
@@ -47,11 +50,16 @@ final class RunLog implements SimulatedNetwork.Observer {
         return log;
     }
 
-    /** Returns a log that has a {@link #story}. */
-    static RunLog narrated() {
+    /** Returns a log for the repetition of a failed run. */
+    static RunLog of(Rerun rerun) {
         var log = new RunLog();
-        log.story = new MessageStory();
+        log.rerun = Optional.of(rerun);
         return log;
+    }
+
+    /** Starts the run, and returns a further observer for its network if it is recorded. */
+    Optional<SimulatedNetwork.Observer> start() {
+        return rerun.flatMap(timeline::host);
     }
 
     /** Makes this log keep what the nodes write to the console, instead of letting it through. */
@@ -62,7 +70,12 @@ final class RunLog implements SimulatedNetwork.Observer {
 
     /** Starts to capture the nodes' output if this log does so, and otherwise returns null. */
     @Nullable NodeOutput openOutput() {
-        return capturesOutput ? NodeOutput.capture(timeline, story == null ? output::add : story::logged) : null;
+        return capturesOutput ? NodeOutput.capture(timeline, this::logged) : null;
+    }
+
+    private void logged(NodeOutput.Line line) {
+        output.add(line);
+        timeline.recorder().ifPresent(recorder -> recorder.node(line.node()).logged(line.text()));
     }
 
     ReplicaComparison newReplicaComparison() {
@@ -75,9 +88,6 @@ final class RunLog implements SimulatedNetwork.Observer {
         if (transcript != null) {
             transcript.sent(number, letter);
         }
-        if (story != null) {
-            story.sent(timeline.nowNanos(), number, letter);
-        }
     }
 
     @Override
@@ -86,9 +96,6 @@ final class RunLog implements SimulatedNetwork.Observer {
         if (transcript != null) {
             transcript.received(number, letter);
         }
-        if (story != null) {
-            story.received(timeline.nowNanos(), number, letter);
-        }
     }
 
     @Override
@@ -96,9 +103,6 @@ final class RunLog implements SimulatedNetwork.Observer {
         trace.dropped(number, letter, reason);
         if (transcript != null) {
             transcript.dropped(number, letter, reason);
-        }
-        if (story != null) {
-            story.dropped(number, reason);
         }
     }
 
@@ -113,14 +117,28 @@ final class RunLog implements SimulatedNetwork.Observer {
         var text = fault.toString();
         event("fault", text);
         FaultKind.of(fault).map(Enum::name).ifPresent(summary::injected);
-        note(text);
+        timeline.recorder().ifPresent(recorder -> PlannedFaults.record(fault, recorder));
+    }
+
+    void struck(Nemesis.Step step) {
+        var text = step.fault() + (step.begins() ? " " + step.description() : " ends");
+        list(text);
+        if (step.begins()) {
+            strikeNanos.add(timeline.nowNanos());
+            timeline.recorder().ifPresent(recorder -> recorder.faultBegan(step.fault(), text));
+        } else {
+            timeline.recorder().ifPresent(recorder -> recorder.faultEnded(step.fault()));
+        }
     }
 
     void injected(ExtraFault fault) {
         if (fault.kind() != ExtraFaultKind.FAULT_POINTS) { // these count when they fire
             summary.injected(fault.kind().name());
         }
-        describe(fault.toString());
+        list(fault.toString());
+        if (fault.kind() != ExtraFaultKind.RESTARTING_CLOCK) { // this one holds for the whole run
+            note(fault.toString());
+        }
     }
 
     void faultPoint(String node, String name) {
@@ -132,9 +150,14 @@ final class RunLog implements SimulatedNetwork.Observer {
 
     /** Records a circumstance of the run that its fault plan does not show. */
     void describe(String circumstance) {
+        list(circumstance);
+        note(circumstance);
+    }
+
+    /** Adds a circumstance to the list of faults, without making it a step of the run. */
+    void list(String circumstance) {
         event("fault", circumstance);
         operations.add(new Note(timeline.nowNanos(), circumstance));
-        note(circumstance);
     }
 
     void operated(String action) {
@@ -144,18 +167,15 @@ final class RunLog implements SimulatedNetwork.Observer {
     }
 
     private void note(String text) {
-        if (story != null) {
-            story.note(timeline.nowNanos(), text);
-        }
+        timeline.recorder().ifPresent(recorder -> recorder.note(text));
     }
 
     void failed(String node, Throwable failure) {
         event("failed", node);
         if (nodeFailure.isEmpty()) {
             nodeFailure = Optional.of(new NodeFailure(node, timeline.nowNanos(), failure));
-            if (story != null) {
-                story.failed(timeline.nowNanos(), node, "fails: " + failure);
-            }
+            timeline.recorder()
+                    .ifPresent(recorder -> recorder.node(node).failed(String.valueOf(failure.getMessage()), UserFrames.of(failure)));
         }
     }
 
@@ -195,8 +215,9 @@ final class RunLog implements SimulatedNetwork.Observer {
         return output;
     }
 
-    Optional<MessageStory> story() {
-        return Optional.ofNullable(story);
+    /** Returns the times at which the faults of the nemesis began. */
+    List<Long> strikeNanos() {
+        return strikeNanos;
     }
 
     Optional<NodeFailure> nodeFailure() {

@@ -1,5 +1,8 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.explain.Replayable;
+import dev.gyre.core.explain.Reporting;
+import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.search.Shrinker;
 import dev.gyre.core.search.Subject;
@@ -90,11 +93,20 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
     }
 
     @Override
-    public SimulationFailure explain(Sweep.Seed<Attempt> failed, Optional<ShrinkBudget> budget) {
-        return budget.map(it -> shrink(failed.trial(), it)).orElseGet(() -> FailureReport.of(failed.trial()));
+    public SimulationFailure explain(Sweep.Seed<Attempt> failed, Optional<ShrinkBudget> budget, Reporting reporting) {
+        var found = failed.trial();
+        if (budget.isEmpty() && reporting.pages().isEmpty() && reporting.step() == 0) {
+            return FailureReport.of(found); // recording a whole run can take seconds
+        }
+        return budget.flatMap(it -> shrink(found, it, reporting))
+                .or(() -> reporting
+                        .explain(new Failed(this, found, false))
+                        .map(explanation -> FailureReport.explained(found, explanation, reporting)))
+                .orElseGet(() -> FailureReport.notRecurring(found));
     }
 
-    private SimulationFailure shrink(Attempt found, ShrinkBudget budget) {
+    /** Returns the report of the smallest run, or nothing if the failure does not follow from its script. */
+    private Optional<SimulationFailure> shrink(Attempt found, ShrinkBudget budget, Reporting reporting) {
         var quick = found.failure().orElseThrow() instanceof Livelock
                 ? new ScenarioRunner<>(
                         simulation.copy().stepBudget(Math.min(simulation.stepBudget(), LIVELOCK_STEPS)), scenario)
@@ -105,21 +117,43 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         var smallest = budget.takeRun(whole::describeSize) && reproduces.test(whole)
                 ? Shrinker.shrink(whole, reproduces, budget)
                 : whole;
-        var narrated = follow(found.seed(), smallest, RunLog.narrated());
-        if (narrated.hasFailed()) {
-            return FailureReport.shrunk(
-                    narrated,
-                    whole.describeSize(),
-                    smallest.describeSize(),
-                    !budget.isSpent(),
-                    smallest.participants());
-        }
-        return run(found.seed(), false, false).hasFailed()
-                ? FailureReport.of(found)
-                : FailureReport.notRecurring(found);
+        var shrunk = follow(found.seed(), smallest, RunLog.plain()).following(smallest);
+        return shrunk.failure()
+                .flatMap(failure -> reporting.explain(new Failed(quick, shrunk, true)))
+                .map(explanation -> FailureReport.shrunk(shrunk, whole, budget, explanation, reporting));
     }
 
     private Attempt follow(long seed, ScenarioScript script, RunLog runLog) {
         return attempt(new RandomStreams(seed), Optional.of(script), runLog.capturingOutput());
+    }
+
+    /** A failed run, which has followed either its script or its seed. */
+    private record Failed(ScenarioRunner<?> runner, Attempt attempt, boolean followsScript) implements Replayable {
+        @Override
+        public boolean fails(Rerun rerun) {
+            var streams = new RandomStreams(attempt.seed()).varying(rerun);
+            var script = followsScript ? Optional.of(shared(rerun)) : Optional.<ScenarioScript>empty();
+            return runner.attempt(streams, script, RunLog.of(rerun).capturingOutput())
+                    .signature()
+                    .equals(attempt.signature());
+        }
+
+        /** Returns the script without the faults that begin in another future. Repairs stay. */
+        private ScenarioScript shared(Rerun rerun) {
+            var script = attempt.script();
+            if (rerun.recorder().isPresent()) {
+                return script;
+            }
+            long begun = attempt.log().strikeNanos().stream().filter(rerun::shares).count();
+            return script.withFaults(script.faults().stream().limit(begun).toList())
+                    .withPlan(script.plan().steps().stream()
+                            .filter(step -> rerun.shares(step.at().toNanos()) || FaultKind.of(step.fault()).isEmpty())
+                            .toList());
+        }
+
+        @Override
+        public boolean hasFutures() {
+            return followsScript;
+        }
     }
 }

@@ -61,6 +61,7 @@ final class SimulatedCluster implements FaultTarget {
         this.invariants = new InvariantChecker(timeline, simulation.invariants());
         observers.add(activity);
         observers.add(log);
+        log.start().ifPresent(observers::add);
     }
 
     /** Attaches all participants and then starts them, because a service may send messages from its factory. */
@@ -71,7 +72,7 @@ final class SimulatedCluster implements FaultTarget {
             node(id).switchOff();
         });
         if (world.encodesMessages()) {
-            log.describe("messages are encoded as JSON");
+            log.list("messages are encoded as JSON");
             machines.forEach(id -> node(id).encodeMessages());
         }
         if (world.nemesis().contains(Faults.KILL_PROCESS)) {
@@ -203,7 +204,7 @@ final class SimulatedCluster implements FaultTarget {
     }
 
     private void struck(Nemesis.Step step) {
-        log.describe(step.fault() + (step.begins() ? " " + step.description() : " ends"));
+        log.struck(step);
         // Fault points count when they fire.
         if (step.begins() && !step.isSkipped() && !step.fault().equals(Faults.FAULT_POINTS)) {
             log.summary().injected(simulation.faults().label(step.fault()));
@@ -347,6 +348,7 @@ final class SimulatedCluster implements FaultTarget {
     /** Heals all faults, restarts crashed nodes, and cancels the faults that are still to come. */
     void healAll() {
         nemesis.stop();
+        timeline.recorder().ifPresent(recorder -> recorder.faultsEnded(""));
         scheduled.forEach(Timeline.Handle::cancel);
         scheduled.clear();
         fireFaultPoints(0);

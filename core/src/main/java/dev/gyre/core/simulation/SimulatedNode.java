@@ -16,14 +16,19 @@ import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
 import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.explain.Inspector;
+import dev.gyre.core.explain.NodeRecorder;
+import dev.gyre.core.explain.Transmission;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.health.HealthSource;
 import dev.gyre.core.loop.HostPort;
+import dev.gyre.core.loop.LoopObserver;
 import dev.gyre.core.loop.NodeLoop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -32,6 +37,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -140,6 +146,11 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     private final SimulatedDisk disk;
     private final FaultPointSwitch faultPoints;
     private final StepTime time;
+
+    // These are null unless the run is a recorded replay.
+    private final @Nullable NodeRecorder recorder;
+    private final @Nullable LetterRecorder letters;
+
     private SkewedClock clock;
     private Cause lastCause = Cause.START;
     private @Nullable Letter lastDelivery;
@@ -164,6 +175,8 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         this.watcher = parts.watcher;
         this.timeline = timeline;
         this.outlet = outlet;
+        this.recorder = timeline.recorder().map(run -> run.node(parts.identity.id)).orElse(null);
+        this.letters = timeline.letters();
         this.time = new StepTime(timeline, streams, identity.id);
         this.clock = new SkewedClock(time);
         this.faultPoints = new FaultPointSwitch(streams, identity.id);
@@ -218,6 +231,9 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         if (isMachineOn) {
             isMachineOn = false;
             disk.crash();
+            if (recorder != null) {
+                recorder.crashed(/* losesPower= */ true);
+            }
         }
     }
 
@@ -226,6 +242,9 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
      * {@link #crash} may lose them until they are synced. A sync in progress may or may not take effect.
      */
     public void killProcess() {
+        if (recorder != null && isUp()) {
+            recorder.crashed(/* losesPower= */ false);
+        }
         endIncarnation();
         disk.killProcess();
     }
@@ -233,6 +252,13 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     /** Makes a {@link StorageException} end the node as {@link #killProcess} does, instead of as a power loss. */
     public void keepCacheWhenStopped() {
         keepsCacheWhenStopped = true;
+    }
+
+    private void fail(Throwable failure) {
+        if (recorder != null) {
+            recorder.failed("throws " + failure, UserFrames.of(failure));
+        }
+        watcher.failed(identity.id, failure);
     }
 
     private void endIncarnation() {
@@ -505,6 +531,9 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
     @Override
     public void receive(Letter letter) {
+        if (letters != null) {
+            letters.queued(letter);
+        }
         var current = incarnation;
         if (current == null) {
             return;
@@ -533,7 +562,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
     }
 
     /** The hooks of one incarnation. Metrics are discarded. */
-    private final class Hooks implements HealthSource, SimulationHooks {
+    private final class Hooks implements HealthSource, Inspector, SimulationHooks {
         private final Optional<ReplicaComparison> replicas = watcher.replicas();
         private final Set<String> ledGroups = new TreeSet<>();
         private final Health health = new Health(timeline::nowNanos, Health.DEFAULT_STALL_TIMEOUT);
@@ -586,18 +615,33 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public void applied(String group, long index, Object state) {
+            showState(group, state);
             replicas.flatMap(all -> all.applied(identity.id, group, index, state))
                     .ifPresent(this::diverged);
         }
 
         @Override
         public void restored(String group, long index, Object state) {
+            showState(group, state);
             replicas.flatMap(all -> all.restored(identity.id, group, index, state))
                     .ifPresent(this::diverged);
         }
 
+        private void showState(String group, Object state) {
+            if (recorder != null) {
+                recorder.replicates(group, state);
+            }
+        }
+
+        @Override
+        public void show(String name, Supplier<Map<String, Object>> summary) {
+            if (recorder != null) {
+                recorder.show(name, summary);
+            }
+        }
+
         private void diverged(String difference) {
-            watcher.failed(identity.id, new AssertionError(difference));
+            fail(new AssertionError(difference));
         }
 
         @Override
@@ -664,7 +708,11 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             lastDelivery = delivery;
             signalsInStep = 0;
             time.beginStep();
-            execute(code);
+            if (recorder == null || letters == null) {
+                execute(code);
+            } else {
+                executeRecorded(recorder, letters.find(delivery), code);
+            }
             time.endStep();
             if (time.leadNanos() > 0) {
                 isBusy = true;
@@ -677,6 +725,19 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
                 scheduleWakeUp();
             }
             watcher.stepped(SimulatedNode.this);
+        }
+
+        private void executeRecorded(NodeRecorder steps, Optional<Transmission> message, Runnable code) {
+            steps.run(describeStep(), () -> {
+                message.ifPresent(steps::received);
+                if (lastCause == Cause.START) {
+                    steps.starting();
+                    execute(code);
+                    service.ifPresent(steps::created);
+                } else {
+                    execute(code);
+                }
+            });
         }
 
         /** Replaces the wake-up even if its time is the same, so that it follows the other events of that instant. */
@@ -709,10 +770,13 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
                 } else {
                     crash();
                 }
+                if (recorder != null) {
+                    recorder.logged("stopped by " + e);
+                }
                 watcher.stopped(identity.id, e);
             } catch (Error | InvariantViolation e) {
                 crash();
-                watcher.failed(identity.id, e);
+                fail(e);
             } finally {
                 timeline.setRunningNode(outer);
             }
@@ -752,7 +816,12 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public Storage storage() {
-            return storage;
+            return recorder == null ? storage : recorder.watch(storage);
+        }
+
+        @Override
+        public LoopObserver observer() {
+            return recorder == null ? LoopObserver.NONE : recorder;
         }
 
         @Override
@@ -867,11 +936,14 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             var wire = wireFormat;
             var leaving = wire == null ? letter : wire.transmit(letter, payload, sent);
             time.elapse();
+            var departing = time.leadNanos() == 0 ? leaving : leaving.copy();
+            if (letters != null) {
+                letters.sending(departing);
+            }
             if (time.leadNanos() == 0) {
-                outlet.accept(leaving);
+                outlet.accept(departing);
             } else {
-                var copy = leaving.copy();
-                after(0, () -> sendLate(copy));
+                after(0, () -> sendLate(departing));
             }
         }
 
@@ -885,7 +957,7 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
 
         @Override
         public void failed(Throwable failure) {
-            watcher.failed(identity.id, failure);
+            fail(failure);
         }
     }
 }

@@ -3,6 +3,8 @@ package dev.gyre.core.simulation;
 import dev.gyre.core.Internal;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.UnreadSettings;
+import dev.gyre.core.explain.Breakpoint;
+import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.harness.SecondJvm;
 import dev.gyre.core.harness.ShrinkBudget;
@@ -12,6 +14,7 @@ import dev.gyre.core.search.FaultSelection;
 import dev.gyre.core.search.Subject;
 import dev.gyre.core.search.Sweep;
 import dev.gyre.core.search.Trial;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -101,6 +104,7 @@ public final class Simulation<M, S> {
     private final List<Consumer<SweepSummary>> summaryListeners = new ArrayList<>();
     private Optional<Transcription> transcription = Optional.empty();
     private Optional<LongFunction<String>> replayCommand = Optional.empty();
+    private Reporting reporting = Reporting.ofProperties();
     /** A participant: a node of the cluster, or an auxiliary service. */
     record Part<P, T>(String id, Class<P> payloads, ServiceFactory<P, T> factory, List<String> arguments) {}
 
@@ -452,6 +456,50 @@ public final class Simulation<M, S> {
         return this;
     }
 
+    /**
+     * Makes {@code test} and {@code sweep} write a page for a failure, {@code seed-N.html}, on which the run can be
+     * stepped through. The default is the system property {@code gyre.pages}, or the build's folder in a
+     * {@code @SimulationTest}. Without either, no page is written.
+     *
+     * <pre>{@code
+     * simulation.pages(Path.of("target/failures")).test(scenario);
+     * }</pre>
+     *
+     * @param folder the folder, which is created when it is needed
+     * @since 0.4.0
+     */
+    public Simulation<M, S> pages(Path folder) {
+        reporting = reporting.withPages(folder);
+        return this;
+    }
+
+    /**
+     * Chooses a step of the failure's report at which a debugger can stop. Just before that step, the simulator throws
+     * and catches {@code dev.gyre.core.explain.StepReached}, and during it {@link #isAtStep} is true. Shrinking then
+     * has no time limit. The default is the system property {@code gyre.step}.
+     *
+     * <pre>{@code
+     * simulation.replaying(7).stopAtStep(42).test(scenario);
+     * }</pre>
+     *
+     * @throws IllegalArgumentException if {@code step} is less than 1
+     * @since 0.4.0
+     */
+    public Simulation<M, S> stopAtStep(int step) {
+        reporting = reporting.withStep(atLeast(1, step, "the number of a step"));
+        return this;
+    }
+
+    /**
+     * Returns whether the calling thread is running the step that {@link #stopAtStep} or {@code maelstrom replay
+     * --stop-at} has chosen. Use it as the condition of a breakpoint in a service.
+     *
+     * @since 0.4.0
+     */
+    public static boolean isAtStep() {
+        return Breakpoint.isAtStep();
+    }
+
     /** Sets the function that gives the command that replays a seed. The message of a failure ends with that command. */
     public Simulation<M, S> replayCommand(LongFunction<String> command) {
         replayCommand = Optional.of(command);
@@ -499,6 +547,7 @@ public final class Simulation<M, S> {
         other.runListener = runListener;
         other.summaryListeners.addAll(summaryListeners);
         other.replayCommand = replayCommand;
+        other.reporting = reporting;
         return other;
     }
 
@@ -736,8 +785,10 @@ public final class Simulation<M, S> {
         });
         if (failed.isPresent()) {
             requireDeterministic(failed.get());
-            var budget = new ShrinkBudget(shrinkRuns, shrinkTime, PROGRESS_EVERY_NANOS, log::info);
-            throw subject.explain(failed.get(), shrinks ? Optional.of(budget) : Optional.empty());
+            // A debugger is slow, and must still reach the run whose steps the report has numbered.
+            var time = reporting.step() > 0 ? Duration.ofDays(1) : shrinkTime;
+            var budget = new ShrinkBudget(reporting.shrinkRuns().orElse(shrinkRuns), time, PROGRESS_EVERY_NANOS, log::info);
+            throw subject.explain(failed.get(), shrinks ? Optional.of(budget) : Optional.empty(), reporting);
         }
         if (count == all.size()) {
             subject.conclude(count > 1);

@@ -334,7 +334,11 @@ public final class SimulationRun<M> {
         whenSettled.forEach(pending::runAsFinal);
         advance(timeline.nowNanos() + LAST_REPLIES.toNanos());
         completeAwaited();
+        long probesFromNanos = timeline.nowNanos();
         probes.forEach(probe -> requireRecovery(probe, nodeIds(), List.of()));
+        if (!probes.isEmpty()) {
+            timeline.recorder().ifPresent(recorder -> recorder.probesPassed(probesFromNanos));
+        }
         runChecks();
 
         // The rest comes after the checks, which it might otherwise disturb with a late fault or write.

@@ -1,9 +1,12 @@
 package dev.gyre.core.simulation;
 
 import dev.gyre.core.Internal;
+import dev.gyre.core.explain.Recorder;
+import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.loop.TimerHeap;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A queue of actions in virtual time. Actions run in the order of their due times, and in the order of scheduling if
@@ -21,9 +24,33 @@ public final class Timeline {
     private int waiting;
     private Optional<String> runningNode = Optional.empty();
     private Optional<String> lastNode = Optional.empty();
+    private @Nullable Recorder recorder;
+    private @Nullable LetterRecorder letters;
 
     /** Creates an empty timeline at time zero. */
     public Timeline() {}
+
+    /**
+     * Makes this the timeline of a repeated run. Call it before any node is created.
+     *
+     * @return an observer that must be added to the network, if the run is recorded
+     * @since 0.4.0
+     */
+    @SuppressWarnings("exports")
+    public Optional<SimulatedNetwork.Observer> host(Rerun rerun) {
+        rerun.start(this::nowNanos);
+        recorder = rerun.recorder().orElse(null);
+        letters = rerun.recorder().map(LetterRecorder::new).orElse(null);
+        return Optional.ofNullable(letters);
+    }
+
+    Optional<Recorder> recorder() {
+        return Optional.ofNullable(recorder);
+    }
+
+    @Nullable LetterRecorder letters() {
+        return letters;
+    }
 
     /** Returns the current time, in nanoseconds since the start. */
     public long nowNanos() {

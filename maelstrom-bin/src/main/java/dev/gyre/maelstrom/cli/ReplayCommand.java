@@ -19,6 +19,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code maelstrom replay}: repeats a stored run. */
@@ -39,6 +40,13 @@ final class ReplayCommand extends Subcommand {
     @Parameters(arity = "0..1", paramLabel = "FOLDER", description = "The folder of the run. Default: store/latest.")
     private @Nullable Path given;
 
+    @Option(
+            names = "--stop-at",
+            paramLabel = "STEP",
+            description = "Lets a debugger stop at this step of a simulated run, as its report numbers them. Set a"
+                    + " breakpoint on the caught exception dev.gyre.core.explain.StepReached.")
+    private @Nullable Integer stopAt;
+
     @Mixin
     private final LogFlags logs = new LogFlags();
 
@@ -50,20 +58,28 @@ final class ReplayCommand extends Subcommand {
     public Integer call() throws IOException, InterruptedException, UnreadableFile {
         var folder = runFolder(given);
         var arguments = RunArguments.read(folder);
+        if (stopAt != null) {
+            FlagParsers.atLeastOne("--stop-at", stopAt);
+            if (!arguments.command().equals("simulate")) {
+                throw new UsageError("--stop-at needs a simulated run, but " + folder + " is a run of "
+                        + arguments.command() + "; reproduce the failure with maelstrom simulate");
+            }
+        }
         console.note("replaying " + quoted(folder) + ": maelstrom " + arguments.command() + " "
                 + String.join(" ", arguments.flags())
                 + (arguments.nodeArguments().isEmpty() ? "" : " -- " + String.join(" ", arguments.nodeArguments())));
         var report = replay(arguments, folder);
         console.print("");
         console.note("see " + report.folder().resolve("index.html"));
-        return conclude(report.results());
+        console.print(ResultsFormatter.text(report.results(), report.steps()));
+        return ExitCode.of(report.results().validity());
     }
 
     private TestRunner.Report replay(RunArguments arguments, Path folder) throws IOException, InterruptedException {
         return switch (arguments.command()) {
             case "simulate" -> {
                 var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
-                var report = ReplayFlagsCodec.parse(simulate, arguments, folder).replay(logs, folder);
+                var report = ReplayFlagsCodec.parse(simulate, arguments, folder).replay(logs, folder, stopAt == null ? 0 : stopAt);
                 if (arguments.edition() == Edition.RELEASE_0_2) {
                     console.print(
                             "Release 0.2 stored this run. It is repeated with the same load and faults, but lin-kv"

@@ -4,6 +4,7 @@ import dev.gyre.core.checker.Validity;
 import dev.gyre.workloads.result.Edn;
 import dev.gyre.workloads.result.Results;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /** Formats results and verdicts in Maelstrom's style. */
@@ -21,9 +22,17 @@ final class ResultsFormatter {
 
     /** Returns the problems found, the result map and the verdict, as paragraphs. */
     static String text(Results results) {
+        return text(results, List.of());
+    }
+
+    /** Returns the same paragraphs, with the steps that lead to the failure after the problems. */
+    static String text(Results results, List<String> steps) {
         var paragraphs = new ArrayList<String>();
         if (results.validity() != Validity.VALID) {
             paragraphs.add(String.join("\n", results.sentences()));
+        }
+        if (!steps.isEmpty()) {
+            paragraphs.add(String.join("\n", steps));
         }
         if (results.map().get("workload") instanceof Map<?, ?> workload && workload.containsKey("warning")) {
             paragraphs.add("Warning: " + workload.get("warning"));

@@ -13,8 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "shrink",
         description = "Reduces a failing simulated run: removes faults, then operations, nodes and time, as"
-                + " long as the run fails for the same reason. Prints the remaining steps and the relevant"
-                + " messages.",
+                + " long as the run fails for the same reason. Prints the steps that lead to the failure.",
         footer = {
             "",
             "The result is stored in the run's subfolder \"shrunk\". Its script.json lists the faults"

@@ -10,7 +10,6 @@ import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.StoreFolder;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.result.SweepSummary;
-import dev.gyre.workloads.shrink.RunNarrative;
 import dev.gyre.workloads.shrink.Script;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
@@ -216,7 +215,8 @@ final class SimulateCommand extends Subcommand {
         summary.lines().forEach(console::print);
         var example = summary.failingSeed();
         if (example.isPresent()) {
-            var report = record(settings(nodes, example.getAsLong()), nodes, Optional.empty());
+            var settings = settings(nodes, example.getAsLong());
+            var report = withPage(record(settings, nodes, Optional.empty()), settings, nodes, Optional.empty());
             console.print("");
             console.print("In seed " + example.getAsLong() + ":");
             report.results().sentences().forEach(console::print);
@@ -232,13 +232,18 @@ final class SimulateCommand extends Subcommand {
             throws IOException, InterruptedException {
         var settings = settings(nodes, seed.number());
         var report = record(settings, nodes, Optional.empty());
-        seed.trial().results().sentences().forEach(console::print);
+        boolean isSame = report.results().map().equals(seed.trial().results().map());
+        var shrunk = Optional.<TestRunner.Report>empty();
+        if (isSame && !skipsShrinking) {
+            console.progress("shrinking the failure of seed " + seed.number());
+            shrunk = shrink(report.folder().path(), settings, nodes, Optional.empty(), shrinking);
+        }
+        shrunk.map(TestRunner.Report::results).orElse(seed.trial().results()).sentences().forEach(console::print);
         console.print("");
         console.print("Seed " + seed.number() + " failed"
                 + (before == 0 ? "" : "; the " + Phrases.count(before, "seed") + " before it passed") + ". See "
                 + report.folder().resolve(RunReport.INDEX));
         console.print(settings.describeWorld());
-        boolean isSame = report.results().map().equals(seed.trial().results().map());
         if (!isSame) {
             console.print(SweepSummary.notDeterministic(seed.number()));
             var subject = subject(settings, nodes);
@@ -247,13 +252,26 @@ final class SimulateCommand extends Subcommand {
         } else if (usesSecondJvm()) {
             differenceInSecondJvm(nodes, seed.number(), 1).ifPresent(console::print);
         }
-        printReplay("Run it again:", report.folder());
         console.print("");
-        if (isSame && !skipsShrinking) {
-            shrink(report.folder().path(), settings, nodes, Optional.empty(), shrinking);
-            console.print("");
+        if (shrunk.isPresent()) {
+            printShrunk(shrunk.get());
+        } else {
+            withPage(report, settings, nodes, Optional.empty()).steps().forEach(console::print);
+            printReplay("Run it again:", report.folder());
         }
+        console.print("");
         return conclude(seed.trial().results().validity());
+    }
+
+    private void printShrunk(TestRunner.Report shrunk) {
+        shrunk.steps().forEach(console::print);
+        printReplay("Run the shrunk version again:", shrunk.folder());
+    }
+
+    private TestRunner.Report withPage(
+            TestRunner.Report report, TestSettings settings, ProgramToSimulate nodes, Optional<Script> script)
+            throws IOException {
+        return TestRunner.withPage(report, settings, subject(settings, nodes), script, 0);
     }
 
     private void printReplay(String heading, StoreFolder folder) {
@@ -274,7 +292,7 @@ final class SimulateCommand extends Subcommand {
     }
 
     /**
-     * Shrinks a failing run, stores the result in the run's folder, and prints it with its replay command.
+     * Shrinks a failing run, and stores the result with its page in the run's folder.
      *
      * @param script the steps of the run, or empty if they follow from its seed
      * @return the shrunk run, or empty if the failure is not reproducible
@@ -298,16 +316,15 @@ final class SimulateCommand extends Subcommand {
                     script.map(given -> settings.following(given, nodes.program()))
                             .orElse(settings),
                     shrunk.get().before(),
-                    report.failure().get().shrunk(RunNarrative.heading(shrunk.get())));
+                    report.failure().get().shrunk(shrunk.get().heading()));
         }
-        RunNarrative.of(shrunk.get()).forEach(console::print);
-        console.print("");
+        var lines = new ArrayList<>(List.of(shrunk.get().heading() + ":"));
+        lines.addAll(withPage(report, settings, nodes, smallest).steps());
         if (!shrunk.get().isMinimal()) {
-            console.print("Shrinking was stopped at its limit, so a smaller run may exist. To continue:");
-            console.print("maelstrom shrink " + ReplayCommand.quoted(folder));
+            lines.add("Shrinking was stopped at its limit, so a smaller run may exist. To continue:");
+            lines.add("maelstrom shrink " + ReplayCommand.quoted(folder));
         }
-        printReplay("Run the shrunk version again:", inner);
-        return Optional.of(report);
+        return Optional.of(report.with(lines));
     }
 
     /** Shrinks the stored run in {@code folder} and returns the exit code. */
@@ -319,6 +336,9 @@ final class SimulateCommand extends Subcommand {
             console.print("This run cannot be shrunk: its history is not invalid, or the failure is not reproducible.");
             return ExitCode.UNKNOWN;
         }
+        report.get().results().sentences().forEach(console::print);
+        console.print("");
+        printShrunk(report.get());
         console.print("");
         return conclude(report.get().results().validity());
     }
@@ -329,12 +349,13 @@ final class SimulateCommand extends Subcommand {
     }
 
     /** Repeats a stored run from its script if the folder has one, and otherwise from its seed. */
-    TestRunner.Report replay(LogFlags logging, Path folder) throws IOException {
+    TestRunner.Report replay(LogFlags logging, Path folder, int stopAt) throws IOException {
         var script = script(folder);
         long seed = flags.seed().orElse(0L);
         var nodes = load();
         try {
-            return record(settings(nodes, seed).with(logging), nodes, script);
+            var settings = settings(nodes, seed).with(logging);
+            return TestRunner.withPage(record(settings, nodes, script), settings, subject(settings, nodes), script, stopAt);
         } catch (IllegalArgumentException e) {
             if (script.isEmpty()) {
                 throw e;

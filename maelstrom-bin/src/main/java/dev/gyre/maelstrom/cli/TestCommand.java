@@ -82,7 +82,7 @@ final class TestCommand extends Subcommand {
                 console.note("run " + (i + 1) + " of " + flags.testCount());
             }
             var report = runOnce(seed + i);
-            console.print(ResultsFormatter.text(report.results()));
+            console.print(ResultsFormatter.text(report.results(), report.steps()));
             validity = report.results().validity();
         }
         return ExitCode.of(validity);

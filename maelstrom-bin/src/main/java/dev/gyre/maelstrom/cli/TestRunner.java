@@ -1,6 +1,12 @@
 package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.elle.ConsistencyModel;
+import dev.gyre.core.explain.ConsoleReport;
+import dev.gyre.core.explain.Explanation;
+import dev.gyre.core.explain.FailurePage;
+import dev.gyre.core.explain.Recorder;
+import dev.gyre.core.explain.Reporting;
+import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.maelstrom.process.ExternalClusterHost;
 import dev.gyre.maelstrom.process.ProcessClusterHost;
@@ -9,6 +15,7 @@ import dev.gyre.maelstrom.process.ProcessSpec;
 import dev.gyre.maelstrom.process.ServerNetwork;
 import dev.gyre.maelstrom.report.FailureView;
 import dev.gyre.maelstrom.report.RunReport;
+import dev.gyre.maelstrom.store.JournalExplainer;
 import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.RunFiles;
 import dev.gyre.maelstrom.store.StoreFolder;
@@ -21,6 +28,7 @@ import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.engine.RunResult;
 import dev.gyre.workloads.journal.JournalEntry;
 import dev.gyre.workloads.result.Results;
+import dev.gyre.workloads.shrink.FailedRun;
 import dev.gyre.workloads.shrink.Script;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
@@ -33,6 +41,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -42,8 +51,16 @@ import java.util.function.Consumer;
 
 /** Runs one test, real or simulated, checks its history, and writes its files. */
 record TestRunner(Path store, Console console) {
-    /** The results of a test, the folder that holds its files, and the explanation of its verdict unless it is valid. */
-    record Report(Results results, StoreFolder folder, Optional<FailureView> failure) {}
+    /**
+     * The results of a test, the folder that holds its files, and the explanation of its verdict unless it is valid.
+     *
+     * @param steps the lines that show the steps to the failure and name its page, once it has been explained
+     */
+    record Report(RunResult<?, ?> run, Results results, StoreFolder folder, Optional<FailureView> failure, List<String> steps) {
+        Report with(List<String> lines) {
+            return new Report(run, results, folder, failure, lines);
+        }
+    }
 
     StoreFolder newFolder(TestSettings settings) throws IOException {
         return StoreFolder.create(store, settings.workload(), ZonedDateTime.now(ZoneId.systemDefault()));
@@ -59,8 +76,8 @@ record TestRunner(Path store, Console console) {
         var folder = newFolder(settings);
         var workload = Workloads.create(settings.workload(), settings.options()).orElseThrow();
         try (var files = open(folder, settings, arguments)) {
-            var run = execute(settings, placement, workload, folder, new Observer(console, files, settings.logging()));
-            return write(files, folder, settings, run, Results.of(run, settings.availability()));
+            var run = execute(settings, placement, workload, folder, new Observer(console, files, settings.logging(), true));
+            return withPage(write(files, folder, settings, run, Results.of(run, settings.availability()), false), settings);
         }
     }
 
@@ -86,14 +103,14 @@ record TestRunner(Path store, Console console) {
                     .onExit(aborted -> exited(
                             () -> {
                                 try (files) {
-                                    return write(files, folder, settings, aborted.run(), aborted.results());
+                                    return write(files, folder, settings, aborted.run(), aborted.results(), true);
                                 }
                             },
                             settings,
                             aborted))
-                    .run(script, new Observer(console, files, settings.logging()));
+                    .run(script, new Observer(console, files, settings.logging(), false));
             var results = script.isPresent() ? outcome.results() : Results.of(outcome.run(), settings.availability());
-            return write(files, folder, settings, outcome.run(), results);
+            return write(files, folder, settings, outcome.run(), results, true);
         }
     }
 
@@ -109,7 +126,7 @@ record TestRunner(Path store, Console console) {
                     var folder = newFolder(settings);
                     Files.writeString(folder.resolve(ScriptFile.NAME), ScriptFile.write(aborted.script()));
                     try (var files = open(folder, settings, arguments)) {
-                        return write(files, folder, settings, aborted.run(), aborted.results());
+                        return write(files, folder, settings, aborted.run(), aborted.results(), true);
                     }
                 },
                 settings,
@@ -127,7 +144,7 @@ record TestRunner(Path store, Console console) {
         console.print("Seed " + settings.plan().random().seed() + " failed. The nodes share the workbench's JVM, so"
                 + " this ends the command, and the run is not shrunk.");
         try {
-            var folder = storing.store().folder();
+            var folder = withPage(storing.store(), settings).folder();
             console.print("See " + folder.resolve(RunReport.INDEX));
             console.print("Run it again, with its messages and logs:");
             console.print("maelstrom replay " + ReplayCommand.quoted(folder.path()));
@@ -137,6 +154,48 @@ record TestRunner(Path store, Console console) {
         console.print("");
         console.print(ResultsFormatter.BAD);
         return ExitCode.INVALID;
+    }
+
+    /** Writes the page of a run from its journal, unless the run is valid. */
+    private static Report withPage(Report report, TestSettings settings) throws IOException {
+        if (report.failure.isEmpty()) {
+            return report;
+        }
+        var journal = report.folder.resolve(RunReport.JOURNAL);
+        return publish(report, settings, JournalExplainer.explain(journal, report.run, report.results), false);
+    }
+
+    /**
+     * Records a stored simulation once more, and writes its page unless it is valid.
+     *
+     * @param step the step at which a debugger can stop, or zero
+     */
+    static Report withPage(Report report, TestSettings settings, ScriptRunner runner, Optional<Script> script, int step)
+            throws IOException {
+        var run = new FailedRun(runner, script, report.run, report.results);
+        if (report.failure.isEmpty()) {
+            if (step == 0) {
+                return report;
+            }
+            var recorder = new Recorder().stopAt(step);
+            run.fails(Rerun.recorded(recorder));
+            return report.with(List.of(recorder.describeStop()));
+        }
+        var explanation = Reporting.ofProperties().withPages(report.folder.path()).withStep(step).explain(run);
+        return explanation.isPresent() ? publish(report, settings, explanation.get(), true) : withPage(report, settings);
+    }
+
+    private static Report publish(Report report, TestSettings settings, Explanation explanation, boolean canStop) {
+        var replay = "maelstrom replay " + ReplayCommand.quoted(report.folder.path().toAbsolutePath());
+        var page = new FailurePage(
+                settings.workload() + ", seed " + settings.plan().random().seed(),
+                String.join("\n", report.results.sentences()),
+                replay,
+                canStop ? replay + " --stop-at " : "");
+        var lines = new ArrayList<>(ConsoleReport.lines(explanation));
+        lines.add("");
+        lines.add(page.publish(explanation, report.folder.resolve(RunReport.FAILURE)));
+        return report.with(lines);
     }
 
     /** Makes the main page of a stored run open with the explanation of its shrunk version. */
@@ -151,11 +210,11 @@ record TestRunner(Path store, Console console) {
     }
 
     private static Report write(
-            RunFiles files, StoreFolder folder, TestSettings settings, RunResult<?, ?> run, Results results)
+            RunFiles files, StoreFolder folder, TestSettings settings, RunResult<?, ?> run, Results results, boolean isSimulated)
             throws IOException {
-        var failure = files.write(run, results, title(settings), describe(settings));
+        var failure = files.write(run, results, title(settings), describe(settings), isSimulated);
         files.note(ResultsFormatter.text(results));
-        return new Report(results, folder, failure);
+        return new Report(run, results, folder, failure, List.of());
     }
 
     private static String title(TestSettings settings) {
@@ -246,7 +305,8 @@ record TestRunner(Path store, Console console) {
         return map;
     }
 
-    private record Observer(Console console, RunFiles files, LogFlags logging) implements RunObserver {
+    /** Stores the events of a run. Its notes also go to the console if it runs in real time. */
+    private record Observer(Console console, RunFiles files, LogFlags logging, boolean isLive) implements RunObserver {
         @Override
         public boolean wantsMessages() {
             return true;
@@ -282,7 +342,9 @@ record TestRunner(Path store, Console console) {
 
         @Override
         public void note(String line) {
-            console.note(line);
+            if (isLive || logging.logStderr) {
+                console.note(line);
+            }
             files.note(line);
         }
     }

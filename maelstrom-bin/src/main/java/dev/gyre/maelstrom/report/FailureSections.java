@@ -7,28 +7,19 @@ import java.util.List;
 /** Renders the parts of the main page that explain a failure. */
 final class FailureSections {
     static final String STYLE = """
-            pre,.steps td,.activity td{font:13px/1.45 ui-monospace,SFMono-Regular,Menlo,Consolas,monospace}
+            pre,.steps td{font:13px/1.45 ui-monospace,SFMono-Regular,Menlo,Consolas,monospace}
             pre{margin:8px 0;padding:8px 12px;background:#f4f6f8;border-radius:4px;white-space:pre-wrap;overflow-wrap:anywhere}
             pre.command{user-select:all;margin-top:2px}
             .verdict h2{margin:14px 0 4px}
-            .steps td,.activity td{padding:2px 12px 2px 6px}
+            .steps td{padding:2px 12px 2px 6px}
             td.narrow{width:1%;white-space:nowrap;text-align:right;color:MUTED}
-            td.route{width:1%;white-space:nowrap}
-            td.log{white-space:pre-wrap;border-left:1px solid GRID;min-width:180px}
             .blamed{background:BLAMED}.blamed td{font-weight:600;color:INK}
-            .error{color:RED}
-            .activity{max-height:600px;overflow:auto}
-            .activity th{position:sticky;top:0;background:#fff;width:auto;padding-left:6px}
             """.replace("BLAMED", Palette.PINK_FILL)
             .replace("MUTED", Palette.MUTED)
-            .replace("GRID", Palette.GRID)
-            .replace("INK", Palette.INK)
-            .replace("RED", Palette.RED);
+            .replace("INK", Palette.INK);
 
     /** Room for a stack trace with its causes. */
     private static final int BLOCK_MAX_CHARS = 8_000;
-
-    private static final int BODY_MAX_CHARS = 300;
 
     private final MarkupWriter html;
     private final FailureView failure;
@@ -53,6 +44,8 @@ final class FailureSections {
     void drawCause() {
         var sentences = failure.sentences();
         html.element("p", TextSanitizer.cut(sentences.getFirst()));
+        var page = (failure.shrinking().isPresent() ? RunReport.SHRUNK + "/" : "") + RunReport.FAILURE;
+        html.open("h2").element("a", "Step through the failure", "href", page).close();
         if (!failure.story().steps().isEmpty()) {
             html.element("h2", failure.shrinking().orElse("The steps that lead to it"));
             drawStory(failure.story());
@@ -90,46 +83,6 @@ final class FailureSections {
                     .element("td", "… " + NumberFormats.count(count, noun), "colspan", columns, "class", "muted")
                     .close();
         }
-    }
-
-    /** Draws the messages, and beside them a column for the log of each node that logged something. */
-    void drawActivity() {
-        var activity = failure.activity();
-        if (activity.tail().isEmpty()) {
-            return;
-        }
-        var nodes = List.copyOf(activity.loggingNodes());
-        html.open("section")
-                .element("h2", nodes.isEmpty() ? "Messages up to the failure" : "Messages and logs up to the failure");
-        html.open("div", "class", "activity").open("table").open("tr");
-        html.element("th", "time").element("th", "delivery").element("th", "message");
-        nodes.forEach(node -> html.element("th", "log of " + node));
-        html.close();
-        activity.head().forEach(row -> drawRow(row, nodes));
-        drawGap(activity.omitted(), "more row", 3 + nodes.size());
-        activity.tail().forEach(row -> drawRow(row, nodes));
-        html.close().close().close();
-    }
-
-    private void drawRow(Activity.Row row, List<String> nodes) {
-        html.open("tr").element("td", time(row.atNanos), "class", "narrow");
-        row.message.ifPresentOrElse(this::drawMessage, () -> html.element("td", "", "colspan", 2));
-        var log = String.join("\n", row.lines)
-                + (row.omittedLines == 0 ? "" : "\n… " + NumberFormats.count(row.omittedLines, "more line"));
-        nodes.forEach(node -> html.element("td", node.equals(row.node) ? log : "", "class", "log"));
-        html.close();
-    }
-
-    private void drawMessage(DiagramEvent message) {
-        boolean isLost = message.fate() == DiagramEvent.Fate.DROPPED;
-        var route = message.route().src()
-                + (isLost ? " ╳ " : " → ")
-                + message.route().dest();
-        html.element("td", TextSanitizer.cut(route), "class", "route");
-        html.open("td", "class", isLost || message.words().error() ? "error" : "message");
-        html.text((isLost ? "lost (" + TextSanitizer.cut(message.reason()) + "): " : "")
-                + Phrases.abridged(message.words().body(), BODY_MAX_CHARS));
-        html.close();
     }
 
     private static String time(long nanos) {

@@ -64,7 +64,9 @@ public final class IndexPage {
         page.drawChart(RunReport.LATENCY_RAW);
         page.drawChart(RunReport.LATENCY_QUANTILES);
         page.drawChart(RunReport.RATE);
-        page.drawMessages();
+        if (run.hasDiagram()) {
+            page.drawMessages();
+        }
         page.drawTimeline();
         page.drawLogs(run.logs());
         return page.html.finish();
@@ -100,7 +102,6 @@ public final class IndexPage {
         var sections = new FailureSections(html, failure);
         sections.drawCause();
         html.close();
-        sections.drawActivity();
         html.open("section").element("h2", "The whole run");
         if (failure.shrinking().isPresent()) {
             html.element("p", "The rest of this page shows the run before it was shrunk.", "class", "muted");

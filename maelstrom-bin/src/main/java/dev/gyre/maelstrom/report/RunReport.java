@@ -14,6 +14,9 @@ public final class RunReport {
     public static final String JOURNAL = "messages.jsonl";
     /** The page that links to everything else. */
     public static final String INDEX = "index.html";
+
+    /** The page that steps through a run that is not valid. */
+    public static final String FAILURE = "failure.html";
     /** The Lamport diagram. */
     public static final String MESSAGES = "messages.svg";
     /** The timeline of operations. */
@@ -37,8 +40,10 @@ public final class RunReport {
      */
     public static void write(Path folder, RunView run, List<OperationView> operations, List<FaultWindow> faults)
             throws IOException {
-        Files.writeString(
+        if (run.hasDiagram()) {
+            Files.writeString(
                 folder.resolve(MESSAGES), diagram(folder.resolve(JOURNAL)).render(faults));
+        }
         Files.writeString(folder.resolve(TIMELINE), TimelinePage.render(operations, faults));
         Files.writeString(folder.resolve(LATENCY_RAW), LatencyRawChart.render(operations, faults));
         Files.writeString(folder.resolve(LATENCY_QUANTILES), LatencyQuantilesChart.render(operations, faults));

@@ -17,6 +17,7 @@ import java.util.SequencedMap;
  * @param results the result map, as in {@link dev.gyre.core.checker.CheckResult#details}
  * @param logs the paths of the node logs relative to the page, such as {@code node-logs/n0.log}
  * @param failure the explanation of a run that is not valid
+ * @param hasDiagram whether to draw the static diagram of messages
  */
 public record RunView(
         String title,
@@ -25,7 +26,8 @@ public record RunView(
         SequencedMap<String, String> facts,
         SequencedMap<String, Object> results,
         List<String> logs,
-        Optional<FailureView> failure) {
+        Optional<FailureView> failure,
+        boolean hasDiagram) {
     /** Creates a view that explains its verdict only by its sentences. */
     public RunView(
             String title,
@@ -34,7 +36,7 @@ public record RunView(
             SequencedMap<String, String> facts,
             SequencedMap<String, Object> results,
             List<String> logs) {
-        this(title, validity, sentences, facts, results, logs, Optional.empty());
+        this(title, validity, sentences, facts, results, logs, Optional.empty(), true);
     }
 
     /** Copies the collections, preserving their order. */

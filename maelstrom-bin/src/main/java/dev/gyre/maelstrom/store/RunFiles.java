@@ -1,14 +1,12 @@
 package dev.gyre.maelstrom.store;
 
 import dev.gyre.core.checker.Validity;
-import dev.gyre.maelstrom.report.Activity;
 import dev.gyre.maelstrom.report.FailureView;
 import dev.gyre.maelstrom.report.RunReport;
 import dev.gyre.maelstrom.report.RunView;
 import dev.gyre.workloads.engine.HistoryEvent;
 import dev.gyre.workloads.engine.RunResult;
 import dev.gyre.workloads.journal.JournalEntry;
-import dev.gyre.workloads.journal.JournalReader;
 import dev.gyre.workloads.journal.JournalWriter;
 import dev.gyre.workloads.json.Json;
 import dev.gyre.workloads.result.Edn;
@@ -18,7 +16,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.ZonedDateTime;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
@@ -32,7 +29,6 @@ public final class RunFiles implements AutoCloseable {
     private final JournalWriter journal;
     private final RunLog log;
     private final NodeLogs nodeLogs;
-    private long journalEntries;
 
     /**
      * Opens the files of a run in its folder.
@@ -59,14 +55,13 @@ public final class RunFiles implements AutoCloseable {
 
     /** Adds a line to the log of a simulated node. */
     public void log(long atNanos, String node, String line) {
-        nodeLogs.add(new NodeLogs.Line(journalEntries, atNanos, node, line));
+        nodeLogs.add(atNanos, node, line);
     }
 
     /** Adds a message to the journal. */
     public void message(JournalEntry entry) {
         try {
             journal.append(entry);
-            journalEntries++;
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "cannot write " + folder.resolve(RunReport.JOURNAL) + ": " + e.getMessage(), e);
@@ -81,7 +76,7 @@ public final class RunFiles implements AutoCloseable {
      * @return the explanation with which the report opens, or empty if the run is valid
      */
     public Optional<FailureView> write(
-            RunResult<?, ?> run, Results results, String title, SequencedMap<String, Object> settings)
+            RunResult<?, ?> run, Results results, String title, SequencedMap<String, Object> settings, boolean isSimulated)
             throws IOException {
         Files.writeString(folder.resolve("test.json"), Json.of(settings).toPrettyString() + "\n");
         journal.flush();
@@ -95,7 +90,7 @@ public final class RunFiles implements AutoCloseable {
                 : Optional.of(explain(run, results));
         RunReport.write(
                 folder.path(),
-                view(folder, results, title, settings, failure),
+                view(folder, results, title, settings, failure, !isSimulated || failure.isEmpty()),
                 RunViewBuilder.operations(run),
                 RunViewBuilder.faults(run.events()));
         return failure;
@@ -112,36 +107,15 @@ public final class RunFiles implements AutoCloseable {
             throws IOException {
         RunReport.writeIndex(
                 folder.path(),
-                view(folder, results, title, settings, Optional.of(failure)),
+                view(folder, results, title, settings, Optional.of(failure), false),
                 RunViewBuilder.operations(run),
                 RunViewBuilder.faults(run.events()));
     }
 
-    private FailureView explain(RunResult<?, ?> run, Results results) throws IOException {
+    private FailureView explain(RunResult<?, ?> run, Results results) {
         var story = Story.of(run, results);
         return new FailureView(
-                results.sentences(), story, activity(story), folder.path().toAbsolutePath(), Optional.empty());
-    }
-
-    /** Merges the journal and the nodes' logs over the period of a story. */
-    private Activity activity(Story story) throws IOException {
-        var activity = new Activity();
-        var lines = new ArrayDeque<>(nodeLogs.latest());
-        try (var entries = JournalReader.open(folder.resolve(RunReport.JOURNAL))) {
-            for (long position = 0; ; position++) {
-                while (!lines.isEmpty() && lines.element().position() <= position) {
-                    var line = lines.remove();
-                    if (story.covers(line.atNanos())) {
-                        activity.log(line.atNanos(), line.node(), line.text());
-                    }
-                }
-                var entry = entries.next();
-                if (entry.isEmpty()) {
-                    return activity;
-                }
-                entry.filter(next -> story.covers(next.atNanos())).ifPresent(activity::message);
-            }
-        }
+                results.sentences(), story, folder.path().toAbsolutePath(), Optional.empty());
     }
 
     private static RunView view(
@@ -149,7 +123,8 @@ public final class RunFiles implements AutoCloseable {
             Results results,
             String title,
             SequencedMap<String, Object> settings,
-            Optional<FailureView> failure)
+            Optional<FailureView> failure,
+            boolean hasDiagram)
             throws IOException {
         return new RunView(
                 title,
@@ -158,7 +133,8 @@ public final class RunFiles implements AutoCloseable {
                 RunViewBuilder.facts(settings),
                 results.map(),
                 logs(folder),
-                failure);
+                failure,
+                hasDiagram);
     }
 
     private static List<String> logs(StoreFolder folder) throws IOException {

@@ -1,7 +1,8 @@
 package dev.gyre.maelstrom.mutants;
 
+import dev.gyre.core.explain.ConsoleReport;
+import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.ShrinkBudget;
-import dev.gyre.workloads.shrink.RunNarrative;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
 import dev.gyre.workloads.shrink.Shrunk;
@@ -74,7 +75,7 @@ public final class ShrinkBenchmark {
                     seconds,
                     one.replays ? "yes" : "no");
             if (tells) {
-                System.out.println("\n" + String.join("\n", RunNarrative.of(one.shrunk)) + "\n");
+                System.out.println("\n" + String.join("\n", steps(one.shrunk)) + "\n");
             }
             shares.add(one.share());
             small += one.share() <= SHARE_MAX && seconds < SECONDS_MAX ? 1 : 0;
@@ -105,5 +106,9 @@ public final class ShrinkBenchmark {
                 mutant,
                 shrunk,
                 mutant.isExposedBy(replayed));
+    }
+
+    static List<String> steps(Shrunk shrunk) {
+        return ConsoleReport.lines(Reporting.ofProperties().explain(shrunk.smallest()).orElseThrow());
     }
 }

@@ -2,7 +2,6 @@ package dev.gyre.maelstrom.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.workloads.shrink.RunNarrative;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +24,7 @@ class ShrinkTest {
 
         var one = ShrinkBenchmark.shrink(mutant);
 
-        var story = RunNarrative.of(one.shrunk());
+        var story = ShrinkBenchmark.steps(one.shrunk());
         assertThat(one.share()).as(String.join("\n", story)).isLessThan(0.1);
         assertThat(one.replays()).isTrue();
         assertThat(story).anyMatch(line -> line.contains("►")).hasSizeLessThan(50);

@@ -50,7 +50,7 @@ public record SimulatedRaft(NodeContext<?, ?> node, Group<?> group) implements A
     /** Shows the role, the term and the log positions of a group in the reports of failed simulations. */
     static void show(Group<?> group, SimulationHooks hooks) {
         if (hooks instanceof Inspector inspector) {
-            inspector.show(group.name().isEmpty() ? "raft" : "raft(" + group.name() + ")", () -> summary(group));
+            inspector.show(group.name().equals("raft") ? "raft" : "raft(" + group.name() + ")", () -> summary(group));
         }
     }
 

@@ -1,6 +1,7 @@
 package dev.gyre.workloads.shrink;
 
 import dev.gyre.core.checker.Validity;
+import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.search.Trial;
 import dev.gyre.core.simulation.Sometimes;
 import dev.gyre.core.simulation.Transcript;
@@ -10,6 +11,7 @@ import dev.gyre.workloads.engine.RunResult;
 import dev.gyre.workloads.result.Availability;
 import dev.gyre.workloads.result.Results;
 import dev.gyre.workloads.simulate.Program;
+import dev.gyre.workloads.simulate.RecordingObserver;
 import dev.gyre.workloads.simulate.Simulator;
 import dev.gyre.workloads.spec.Workloads;
 import java.util.List;
@@ -58,6 +60,7 @@ public record ScriptRunner(
      * @param nanos the virtual time that it took
      * @param sometimes the {@code sometimes} assertions of its nodes
      * @param transcript its events, if they were asked for
+     * @param thrown the first exception of a node, or the invariant that broke
      */
     public record Outcome(
             RunResult<?, ?> run,
@@ -65,7 +68,8 @@ public record ScriptRunner(
             Script script,
             long nanos,
             Sometimes sometimes,
-            Optional<Transcript> transcript)
+            Optional<Transcript> transcript,
+            Optional<Throwable> thrown)
             implements Trial {
         @Override
         public boolean hasFailed() {
@@ -85,12 +89,22 @@ public record ScriptRunner(
     /** Like {@link #run(Optional)}, with an observer. */
     public Outcome run(Optional<Script> script, RunObserver observer) {
         var subject = script.map(this::following).orElse(this);
-        return subject.check(subject.simulate(script, observer, false));
+        return subject.check(subject.simulate(script, observer, false, Optional.empty()));
+    }
+
+    /** Repeats a failed run for its report. */
+    Outcome rerun(Optional<Script> script, Rerun rerun) {
+        var subject = script.map(this::following).orElse(this);
+        var recording = rerun.recorder().map(RecordingObserver::new);
+        var observer = recording.isPresent() ? recording.get() : new RunObserver() {};
+        var outcome = subject.check(subject.simulate(script, observer, false, Optional.of(rerun)));
+        recording.ifPresent(it -> it.ended(outcome.run()));
+        return outcome;
     }
 
     /** Runs the seed, with a transcript for comparison with another run if {@code transcribes} is true. */
     public Outcome runSeed(boolean transcribes, RunObserver observer) {
-        return check(simulate(Optional.empty(), observer, transcribes));
+        return check(simulate(Optional.empty(), observer, transcribes, Optional.empty()));
     }
 
     /** Runs the seed with a transcript. */
@@ -98,10 +112,12 @@ public record ScriptRunner(
         return runSeed(true, new RunObserver() {});
     }
 
-    private Simulator.Simulated<?, ?> simulate(Optional<Script> script, RunObserver observer, boolean transcribes) {
+    private Simulator.Simulated<?, ?> simulate(Optional<Script> script, RunObserver observer, boolean transcribes, Optional<Rerun> rerun) {
         var controls = new Simulator.Controls(
-                script.map(Script::schedule), transcribes, aborted -> onExit.applyAsInt(check(aborted)));
-        return Simulator.run(plan, controls, Workloads.create(workload, options).orElseThrow(), program, observer);
+                script.map(Script::schedule), transcribes, aborted -> onExit.applyAsInt(check(aborted)), rerun);
+        var random = rerun.map(plan.random()::varying).orElse(plan.random());
+        var varied = new RunPlan(plan.nodes(), plan.load(), plan.latency(), plan.faults(), random, plan.conditions());
+        return Simulator.run(varied, controls, Workloads.create(workload, options).orElseThrow(), program, observer);
     }
 
     private Outcome check(Simulator.Simulated<?, ?> run) {
@@ -111,7 +127,8 @@ public record ScriptRunner(
                 Script.of(plan, run.schedule()),
                 run.nanos(),
                 run.sometimes(),
-                run.transcript());
+                run.transcript(),
+                run.thrown());
     }
 
     /** Returns this runner with the nodes, workers and duration of a script. */

@@ -1,13 +1,7 @@
 package dev.gyre.workloads.shrink;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.search.Shrinker;
-import dev.gyre.core.simulation.Letter;
-import dev.gyre.core.simulation.MessageStory;
-import dev.gyre.core.simulation.NodeOutput;
-import dev.gyre.workloads.engine.RunObserver;
-import dev.gyre.workloads.journal.JournalEntry;
 import dev.gyre.workloads.shrink.ScriptRunner.Outcome;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -17,11 +11,11 @@ import java.util.function.Predicate;
  *
  * @param before the original run
  * @param after the smallest run found that fails in the same way
- * @param messages the messages of the smallest run
+ * @param smallest repeats the smallest run for its report
  * @param runs the number of attempts
  * @param isMinimal whether the shrinker ran out of ideas, rather than out of its budget
  */
-public record Shrunk(Outcome before, Outcome after, MessageStory messages, int runs, boolean isMinimal) {
+public record Shrunk(Outcome before, Outcome after, FailedRun smallest, int runs, boolean isMinimal) {
     /** The maximum number of attempts on the command line. Most runs need 100 to 500, of 5 to 100 ms each. */
     public static final int RUNS_MAX = 2_000;
 
@@ -42,37 +36,13 @@ public record Shrunk(Outcome before, Outcome after, MessageStory messages, int r
             return Optional.empty();
         }
         var smallest = Shrinker.shrink(earlier.filter(reproduces).orElse(before.script()), reproduces, budget);
-        var messages = new MessageStory();
-        var after = subject.run(Optional.of(smallest), new Listener(messages));
-        after.run()
-                .failure()
-                .filter(failure -> !failure.node().isEmpty())
-                .ifPresent(failure -> messages.failed(
-                        after.nanos(), failure.node(), failure.sentence().replaceFirst("^Node \\S+ ", "")));
-        return Optional.of(new Shrunk(before, after, messages, budget.runs(), !budget.isSpent()));
+        var after = subject.run(Optional.of(smallest));
+        var failed = new FailedRun(subject, Optional.of(smallest), after.run(), after.results());
+        return Optional.of(new Shrunk(before, after, failed, budget.runs(), !budget.isSpent()));
     }
 
-    private record Listener(MessageStory story) implements RunObserver {
-        @Override
-        public boolean wantsMessages() {
-            return true;
-        }
-
-        @Override
-        public void log(long atNanos, String node, String line) {
-            if (!line.startsWith("\t")) { // the frames of a stack trace would crowd out the other lines
-                story.logged(new NodeOutput.Line(atNanos, node, line));
-            }
-        }
-
-        @Override
-        public void message(JournalEntry entry) {
-            var letter = Letter.ofBody(entry.src(), entry.dest(), (ObjectNode) entry.body());
-            switch (entry) {
-                case JournalEntry.Sent sent -> story.sent(sent.atNanos(), sent.messageId(), letter);
-                case JournalEntry.Received received -> story.received(received.atNanos(), received.messageId(), letter);
-                case JournalEntry.Dropped dropped -> story.dropped(dropped.messageId(), dropped.reason());
-            }
-        }
+    /** Describes how much smaller the run has become. */
+    public String heading() {
+        return "Shrunk from " + before.script().describeSize() + " to " + after.script().describeSize();
     }
 }

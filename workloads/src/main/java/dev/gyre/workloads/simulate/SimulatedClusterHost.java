@@ -34,6 +34,7 @@ final class SimulatedClusterHost implements ClusterHost {
     private Consumer<RunFailure> failures = failure -> {};
     private Consumer<SimulatedNode<?, ?>> steps = node -> {};
     private long firedFaultPoints;
+    private Optional<Throwable> thrown = Optional.empty();
 
     SimulatedClusterHost(Program<?, ?> program, RunPlan plan, Timeline timeline, ReplicaComparison replicas) {
         this.program = program;
@@ -46,6 +47,11 @@ final class SimulatedClusterHost implements ClusterHost {
     /** Returns the {@code sometimes} assertions that the nodes have made. */
     Sometimes sometimes() {
         return sometimes;
+    }
+
+    /** Returns the first exception of a node, or the invariant that broke. */
+    Optional<Throwable> thrown() {
+        return thrown;
     }
 
     /** Sets the receivers of node events and of broken invariants. */
@@ -85,6 +91,7 @@ final class SimulatedClusterHost implements ClusterHost {
     }
 
     private void failed(String node, Throwable failure) {
+        thrown = thrown.or(() -> Optional.of(failure));
         events.accept(StackTraces.threw(node, failure));
     }
 
@@ -112,7 +119,10 @@ final class SimulatedClusterHost implements ClusterHost {
 
         @Override
         public void stepped(SimulatedNode<?, ?> node) {
-            invariants.check(node).map(StackTraces::broke).ifPresent(failures);
+            invariants.check(node).ifPresent(broken -> {
+                thrown = thrown.or(() -> Optional.of(broken));
+                failures.accept(StackTraces.broke(broken));
+            });
             steps.accept(node);
         }
 

@@ -1,5 +1,6 @@
 package dev.gyre.workloads.simulate;
 
+import dev.gyre.core.explain.Rerun;
 import dev.gyre.core.simulation.ExitGuard;
 import dev.gyre.core.simulation.NodeOutput;
 import dev.gyre.core.simulation.ReplicaComparison;
@@ -34,6 +35,7 @@ public final class Simulator {
      * @param schedule the faults and requests that occurred
      * @param sometimes the {@code sometimes} assertions of its nodes
      * @param transcript its messages with their payloads, if they were asked for
+     * @param thrown the first exception of a node, or the invariant that broke
      */
     public record Simulated<I, O>(
             RunResult<I, O> result,
@@ -41,7 +43,8 @@ public final class Simulator {
             long traceHash,
             FaultAndRequestSchedule schedule,
             Sometimes sometimes,
-            Optional<Transcript> transcript) {}
+            Optional<Transcript> transcript,
+            Optional<Throwable> thrown) {}
 
     /**
      * The options of a run.
@@ -50,9 +53,10 @@ public final class Simulator {
      * @param transcribes whether to keep a transcript, for comparison with another run
      * @param onExit called during the shutdown of the JVM with the aborted run in which a node called
      *     {@link System#exit}; returns the exit code
+     * @param rerun the purpose of the run, if it repeats a failed one
      */
     public record Controls(
-            Optional<FaultAndRequestSchedule> schedule, boolean transcribes, ToIntFunction<Simulated<?, ?>> onExit) {}
+            Optional<FaultAndRequestSchedule> schedule, boolean transcribes, ToIntFunction<Simulated<?, ?>> onExit, Optional<Rerun> rerun) {}
 
     /** Runs a plan to its end. */
     public static <I, O> Simulated<I, O> run(
@@ -72,7 +76,7 @@ public final class Simulator {
             WorkloadSpec<I, O> workload,
             Program<?, ?> program,
             RunObserver observer) {
-        return run(plan, new Controls(schedule, false, aborted -> 1), workload, program, observer);
+        return run(plan, new Controls(schedule, false, aborted -> 1, Optional.empty()), workload, program, observer);
     }
 
     /**
@@ -91,10 +95,11 @@ public final class Simulator {
         var run = new Run<>(plan, workload, timeline, host, observer);
         controls.schedule.ifPresent(run::follow);
         run.addListener(budget);
+        controls.rerun.flatMap(timeline::host).ifPresent(run::addListener);
         transcript.ifPresent(run::addListener);
         host.connect(run::accept, run::abort);
         Supplier<Simulated<I, O>> result = () -> new Simulated<>(
-                run.result(), timeline.nowNanos(), run.traceHash(), run.schedule(), host.sometimes(), transcript);
+                run.result(), timeline.nowNanos(), run.traceHash(), run.schedule(), host.sometimes(), transcript, host.thrown());
 
         var output = NodeOutput.capture(timeline, line -> observer.log(line.atNanos(), line.node(), line.text()));
         var guard = ExitGuard.watch(timeline, exit -> {

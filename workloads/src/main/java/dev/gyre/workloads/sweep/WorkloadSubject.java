@@ -1,6 +1,8 @@
 package dev.gyre.workloads.sweep;
 
 import dev.gyre.core.checker.Validity;
+import dev.gyre.core.explain.ConsoleReport;
+import dev.gyre.core.explain.Reporting;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.search.ClusterSpec;
 import dev.gyre.core.search.Edition;
@@ -9,12 +11,16 @@ import dev.gyre.core.search.Sweep;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.workloads.engine.RunObserver;
-import dev.gyre.workloads.shrink.RunNarrative;
+import dev.gyre.workloads.result.SweepSummary;
+import dev.gyre.workloads.shrink.FailedRun;
 import dev.gyre.workloads.shrink.ScriptRunner;
 import dev.gyre.workloads.shrink.ScriptRunner.Outcome;
 import dev.gyre.workloads.shrink.Shrunk;
 import dev.gyre.workloads.simulate.Program;
 import dev.gyre.workloads.text.Phrases;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +61,18 @@ public final class WorkloadSubject implements Subject<Outcome> {
                 spec.workload(),
                 drawn.options(),
                 program,
-                spec.checks().availability());
+                spec.checks().availability(),
+                aborted -> exited(seed, aborted));
+    }
+
+    /** Prints that a step will never return, and returns the status with which the JVM should end. */
+    private int exited(long seed, Outcome aborted) {
+        // Build tools replace System.err with a buffer, which they no longer empty when the JVM is ending.
+        var console = new PrintStream(new FileOutputStream(FileDescriptor.err), true, System.err.charset());
+        console.println("seed " + seed + " fails, and ends all tests");
+        aborted.results().sentences().forEach(console::println);
+        replayCommand.ifPresent(command -> console.println("Replay: " + command.apply(seed)));
+        return 1;
     }
 
     @Override
@@ -77,15 +94,29 @@ public final class WorkloadSubject implements Subject<Outcome> {
     }
 
     @Override
-    public SimulationFailure explain(Sweep.Seed<Outcome> failed, Optional<ShrinkBudget> budget) {
+    public SimulationFailure explain(Sweep.Seed<Outcome> failed, Optional<ShrinkBudget> budget, Reporting reporting) {
         warnings.forEach(log::warn);
         long seed = failed.number();
-        var lines = new ArrayList<>(List.of("seed " + seed + " fails"));
-        lines.addAll(budget.flatMap(it -> Shrunk.of(runner(seed), Optional.empty(), Optional.empty(), it))
-                .map(RunNarrative::of)
-                .orElse(failed.trial().results().sentences()));
-        replayCommand.ifPresent(command -> lines.add("\nReplay: " + command.apply(seed)));
-        return new SimulationFailure(seed, String.join("\n", lines));
+        var runner = runner(seed);
+        var command = replayCommand.map(it -> it.apply(seed));
+        var shrunk = budget.flatMap(it -> Shrunk.of(runner, Optional.empty(), Optional.empty(), it));
+        var outcome = shrunk.map(Shrunk::after).orElse(failed.trial());
+        var verdict = String.join("\n", outcome.results().sentences());
+        var lines = new ArrayList<>(List.of("seed " + seed + " fails", verdict, ""));
+        shrunk.ifPresent(it -> lines.add(it.heading() + ":"));
+        var explanation = reporting.explain(shrunk.map(Shrunk::smallest)
+                .orElseGet(() -> new FailedRun(runner, Optional.empty(), outcome.run(), outcome.results())));
+        if (explanation.isPresent()) {
+            lines.addAll(ConsoleReport.lines(explanation.get()));
+            lines.add("");
+            lines.add(reporting.writePage(explanation.get(), seed, verdict, command, budget));
+        } else {
+            lines.add(SweepSummary.notDeterministic(seed));
+        }
+        command.ifPresent(it -> lines.add("Replay: " + it));
+        var failure = new SimulationFailure(seed, String.join("\n", lines));
+        outcome.thrown().ifPresent(failure::initCause);
+        return failure;
     }
 
     @Override

@@ -1,0 +1,65 @@
+package dev.gyre.workloads.shrink;
+
+import dev.gyre.core.explain.Blame;
+import dev.gyre.core.explain.Replayable;
+import dev.gyre.core.explain.Rerun;
+import dev.gyre.core.nemesis.ScheduledFault;
+import dev.gyre.workloads.engine.HistoryEvent;
+import dev.gyre.workloads.engine.RunResult;
+import dev.gyre.workloads.result.Results;
+import dev.gyre.workloads.result.Story;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * A simulated run of a workload that is not valid, and can be repeated for its report.
+ *
+ * @param script the script that the run followed, or empty if it followed its seed
+ */
+public record FailedRun(ScriptRunner runner, Optional<Script> script, RunResult<?, ?> run, Results results)
+        implements Replayable {
+    @Override
+    public boolean fails(Rerun rerun) {
+        var again = runner.rerun(script.map(given -> given.withFaults(sharedFaults(given, rerun))), rerun);
+        return FailureSignature.of(again.results()).equals(FailureSignature.of(results));
+    }
+
+    /** Finds the faults by their events, because the time of a script stands still during a long outage. */
+    private List<ScheduledFault> sharedFaults(Script given, Rerun rerun) {
+        if (rerun.recorder().isPresent()) {
+            return given.faults();
+        }
+        var begun = run.events().stream()
+                .filter(event -> event.isNemesis() && event.startsFault() && rerun.shares(event.atNanos()))
+                .map(HistoryEvent::fault)
+                .collect(Collectors.toCollection(ArrayList::new));
+        return given.faults().stream().takeWhile(fault -> begun.remove(fault.fault())).toList();
+    }
+
+    @Override
+    public boolean hasFutures() {
+        return script.isPresent() && FailureSignature.of(results).isPresent();
+    }
+
+    @Override
+    public List<Blame> blamed() {
+        return blamed(run, results);
+    }
+
+    /** Returns the operations that the verdict of any run names. An aborted run has failed at its end instead. */
+    public static List<Blame> blamed(RunResult<?, ?> run, Results results) {
+        var indexes = Story.of(run, results).steps().stream()
+                .filter(Story.Step::isBlamed)
+                .map(step -> step.operation().orElseThrow())
+                .toList();
+        return run.history().stream()
+                .filter(operation -> run.failure().isEmpty() && indexes.contains(operation.index()))
+                .map(operation -> new Blame(
+                        run.nodeOf(operation.process()).orElse(""),
+                        operation.invokedNanos(),
+                        operation.completedNanos()))
+                .toList();
+    }
+}
