@@ -118,8 +118,8 @@ class SimulationExtensionTest {
                     .startsWith("seed 1 fails; run(1, …) replays it")
                     .contains("expected: ReadOk[total=")
                     .contains("to 1 node, 0 fault steps and 1 client action:")
-                    .contains("│─ add ")
-                    .contains("{\"value\":")
+                    .contains("n0: add {value: ")
+                    .contains("/seed-1.html")
                     .contains("(CounterSimulationTest.java:")
                     .endsWith("Replay: mvn test -Dtest='CounterSimulationTest#totalIsTheSumOfAllAdds' -Dgyre.seed=1");
             assertThat(failure.getMessage().lines()).hasSizeLessThan(20);

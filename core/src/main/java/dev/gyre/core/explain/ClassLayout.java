@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
@@ -38,7 +37,6 @@ record ClassLayout(Kind kind, String name, Map<String, Field> fields) {
             CharSequence.class,
             AtomicBoolean.class,
             OptionalInt.class,
-            OptionalLong.class,
             OptionalDouble.class,
             BitSet.class,
             UUID.class);

@@ -52,7 +52,7 @@ public final class ConsoleReport {
         var heading = String.format(
                 Locale.ROOT, "%s %-6s%9s  %s", mark(step), "#" + step.number, Text.seconds(step.atNanos), event(step));
         lines.add(fitted(heading, pick.why().isEmpty() ? "" : "  (" + pick.why() + ")"));
-        var changes = explanation.habits.notable(step);
+        var changes = explanation.changes(step);
         if (!changes.isEmpty() && step.kind != Step.Kind.START) {
             var all = changes.stream()
                     .map(change -> Text.abridged(change.describe(), changes.size() == 1 ? WIDTH : WIDTH / 2))
@@ -82,7 +82,9 @@ public final class ConsoleReport {
     private static List<List<Effect>> effects(Step step) {
         var groups = new LinkedHashMap<Object, List<Effect>>();
         for (var effect : step.effects) {
-            if (priority(effect) > 0) {
+            // Gyre's own messages say less than the fields that show its state.
+            boolean isInternal = effect.message() != null && !effect.message().isToClient() && effect.stack().isEmpty() && !step.changes.isEmpty();
+            if (priority(effect) > 0 && !isInternal) {
                 var key = effect.message() == null ? effect.kind() : List.of(effect.text(), effect.stack());
                 groups.computeIfAbsent(key, absent -> new ArrayList<>()).add(effect);
             }

@@ -11,6 +11,7 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
@@ -43,6 +44,7 @@ sealed interface Contents {
             case String text -> new Scalar('"' + Text.abridged(text, TEXT_MAX) + '"');
             case Enum<?> constant -> new Scalar(constant.name());
             case Optional<?> optional -> optional.isEmpty() ? new Scalar("empty") : of(optional.get());
+            case OptionalLong optional -> optional.isEmpty() ? new Scalar("empty") : of(optional.getAsLong());
             case AtomicReference<?> cell -> new Struct("Atomic", Collections.singletonMap("value", cell.get()), false);
             case byte[] bytes -> bytes(ByteBuffer.wrap(bytes));
             case ByteBuffer buffer -> bytes(buffer);

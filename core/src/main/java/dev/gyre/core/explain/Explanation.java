@@ -2,6 +2,7 @@ package dev.gyre.core.explain;
 
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -13,6 +14,7 @@ public final class Explanation {
     final Symptoms symptoms;
     final Habits habits;
     final BitSet past;
+    private final Mentions mentions;
 
     /** The steps that matter, the most important first. */
     final List<Ranking.Pick> picks;
@@ -26,7 +28,7 @@ public final class Explanation {
      * Analyzes a run that has ended. If a node has failed, that is the failure. Otherwise it is the last of the blamed
      * operations, or of all operations if none is blamed.
      */
-    public Explanation(Recorder run, List<Blame> blamed) {
+    public Explanation(Recorder run, List<Blame> blamed, String verdict) {
         if (run.steps.isEmpty()) {
             run.note("the run ends before any node has taken a step");
         }
@@ -34,7 +36,15 @@ public final class Explanation {
         this.symptoms = Symptoms.of(run, blamed);
         this.habits = new Habits(run.steps);
         this.past = symptoms.causalPast(run.steps);
-        this.picks = new ArrayList<>(Ranking.of(run.steps, symptoms, past, habits));
+        this.mentions = new Mentions(verdict, symptoms);
+        this.picks = new ArrayList<>(Ranking.of(run.steps, symptoms, past, habits, mentions));
+    }
+
+    /** Returns the changes of a step without the sizes of collections, the most telling first. */
+    List<Change> changes(Step step) {
+        return habits.notable(step).stream()
+                .sorted(Comparator.comparing(change -> mentions.match(change) < 1))
+                .toList();
     }
 
     /** Searches for the point of no return, for as long as {@code budget} grants another run. */

@@ -22,6 +22,7 @@ final class Habits {
     private final IdentityHashMap<Step, Behavior> behaviors = new IdentityHashMap<>();
     private final Map<Behavior, Integer> behaviorCounts = new LinkedHashMap<>();
     private final Map<String, Integer> changeCounts = new LinkedHashMap<>();
+    private final Map<String, Integer> fieldCounts = new LinkedHashMap<>();
 
     /** A step without its node, time and values. Steps with equal behavior probably took the same path in the code. */
     record Behavior(String event, Set<String> fields, Set<Object> effects) {}
@@ -34,6 +35,7 @@ final class Habits {
                 fields.add(change.field());
                 changeCounts.merge(step.node + " " + change.path(), step.isStart() ? 0 : 1, Integer::sum);
             }
+            fields.forEach(field -> fieldCounts.merge(field, step.isStart() ? 0 : 1, Integer::sum));
             var effects = new LinkedHashSet<Object>();
             step.effects.forEach(effect -> effects.add(
                     List.of(effect.message() == null ? effect.kind().name() : effect.text(), effect.stack())));
@@ -58,11 +60,19 @@ final class Habits {
         return 1 / Math.sqrt(Math.max(1, count(step, change)));
     }
 
-    /** Returns the changes of a step without the sizes of collections, the most telling first. */
+    /** Returns up to 1 for a step that changes many fields which few other steps change, as an election does. */
+    double upheaval(Step step) {
+        double sum = of(step).fields.stream()
+                .mapToDouble(field -> 1 / Math.sqrt(Math.max(1, fieldCounts.getOrDefault(field, 1))))
+                .sum();
+        return Math.min(1, sum / 4);
+    }
+
+    /** Returns the changes of a step without the sizes of collections, with short and rare ones first. */
     List<Change> notable(Step step) {
         return step.changes.stream()
                 .filter(change -> !change.isSize())
-                .sorted(Comparator.comparing(change -> count(step, change) >= ROUTINE))
+                .sorted(Comparator.comparingDouble(change -> change.describe().length() / Math.sqrt(rarity(step, change))))
                 .toList();
     }
 

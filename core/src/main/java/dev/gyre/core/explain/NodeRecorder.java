@@ -167,7 +167,9 @@ public final class NodeRecorder implements LoopObserver, Inspector {
 
     @Override
     public void signalled(Object signal) {
-        if (hasRoom() && !isInternal(signal.getClass())) {
+        if (isInternal(signal.getClass())) {
+            nameTimer("internal timer");
+        } else if (hasRoom()) {
             var text = ValueText.of(signal, SIGNAL_MAX);
             if (!nameTimer("timer " + text)) {
                 add(new Effect(Effect.Kind.SIGNAL, "handles " + text, List.of(), null));
@@ -201,7 +203,8 @@ public final class NodeRecorder implements LoopObserver, Inspector {
         long mark = unsynced.mark();
         return outcome -> {
             boolean isDurable = outcome instanceof Outcome.Ok;
-            event(Step.Kind.SYNC, "sync of " + file + (isDurable ? " completes" : " fails"), requester);
+            var step = event(Step.Kind.SYNC, "sync of " + file + (isDurable ? " completes" : " fails"), requester);
+            step.hasFailedToSync |= !isDurable;
             if (isDurable) {
                 unsynced.settle(file, mark);
             }

@@ -9,9 +9,10 @@ enum Origin {
     GYRE,
     USER;
 
-    /** A class in the root package of each module that runs inside a node. */
+    /** A class in the topmost package of each part of Gyre that runs inside a node. */
     private static final List<String> MODULES = List.of(
             "dev.gyre.core.Service",
+            "dev.gyre.maelstrom.simulate.UserService",
             "dev.gyre.raft.RaftService",
             "dev.gyre.replica.Replica",
             "dev.gyre.stream.LocalJob");

@@ -60,7 +60,7 @@ final class PageData {
                 .add(explanation.past.get(step.number) ? 1 : 0)
                 .add(explanation.habits.isRoutine(step) ? 1 : 0)
                 .add(micros(step.untilNanos));
-        var changes = new ArrayList<>(explanation.habits.notable(step));
+        var changes = new ArrayList<>(explanation.changes(step));
         step.changes.stream().filter(Change::isSize).forEach(changes::add);
         fill(row.addArray(), changes, (cells, change) -> cells.add(text(change.path()))
                 .add(text(change.before()))

@@ -7,7 +7,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -29,10 +28,7 @@ final class Ranking {
     private static final double EVIDENCE = 60;
     private static final double HINT = 40;
     private static final double CONTEXT = 25;
-    private static final double NEGLIGIBLE = 6;
-
-    /** Matches the numbers and strings in the text of a value. */
-    private static final Pattern LITERAL = Pattern.compile("(?<![\\w.])-?\\d+|\"[^\"]*\"");
+    private static final double NEGLIGIBLE = 12;
 
     private static final Pattern INTEGER = Pattern.compile("(?:" + Snapshot.SIZE + ")?(-?\\d{1,18})");
 
@@ -40,21 +36,28 @@ final class Ranking {
     private final Symptoms symptoms;
     private final BitSet past;
     private final Habits habits;
+    private final Mentions mentions;
+
+    /** The last step of each node that led directly to the failure. These steps acted on what their node knew. */
+    private final Map<String, Step> readers = new TreeMap<>();
+
     private final Map<Step, Map<String, Double>> clues = new LinkedHashMap<>();
 
     /** A step that matters, and the strongest reason why. The reason is empty if the step speaks for itself. */
     record Pick(Step step, String why) {}
 
-    private Ranking(List<Step> all, Symptoms symptoms, BitSet past, Habits habits) {
+    private Ranking(List<Step> all, Symptoms symptoms, BitSet past, Habits habits, Mentions mentions) {
         this.steps = all.subList(0, all.indexOf(symptoms.failure()) + 1);
         this.symptoms = symptoms;
         this.past = past;
         this.habits = habits;
+        this.mentions = mentions;
+        chain(symptoms.failure()).forEach(step -> readers.putIfAbsent(step.node, step));
     }
 
     /** Returns the steps that matter, the most important first. */
-    static List<Pick> of(List<Step> all, Symptoms symptoms, BitSet past, Habits habits) {
-        var ranking = new Ranking(all, symptoms, past, habits);
+    static List<Pick> of(List<Step> all, Symptoms symptoms, BitSet past, Habits habits, Mentions mentions) {
+        var ranking = new Ranking(all, symptoms, past, habits, mentions);
         ranking.weighSymptoms();
         ranking.weighCircumstances();
         ranking.weighValues();
@@ -87,17 +90,22 @@ final class Ranking {
             add(symptom, symptom.equals(symptoms.failure()) ? 10 * SYMPTOM : weight, "");
             double share = symptom.equals(symptoms.failure()) ? HINT : CONTEXT;
             for (var step : chain(symptom)) {
-                add(step, habits.isRoutine(step) ? share / 3 : share, "");
+                add(step, habits.isRoutine(step) || step.isStart() || isQuietSync(step) ? share / 4 : share, "");
                 share *= 0.8;
             }
             weight *= 0.8;
         }
     }
 
+    private static boolean isQuietSync(Step step) {
+        return step.kind == Step.Kind.SYNC && !step.hasFailedToSync && step.sent().isEmpty();
+    }
+
     /** Weighs faults, operations and unusual steps. In a shrunk run, all faults and operations are necessary. */
     private void weighCircumstances() {
         double fault = EVIDENCE;
         double operation = HINT;
+        double mentioned = EVIDENCE;
         double recency = 1;
         for (var step : steps.reversed()) {
             if (step.kind == Step.Kind.FAULT) {
@@ -105,12 +113,13 @@ final class Ranking {
                 fault *= 0.85;
             } else if (step.involvesClient()) {
                 add(step, operation, "");
-                operation *= 0.9;
-            } else if (past.get(step.number) && !step.isStart() && !habits.isRoutine(step)) {
-                double change = habits.notable(step).stream()
-                        .mapToDouble(each -> habits.rarity(step, each))
-                        .sum();
-                add(step, CONTEXT * recency * (habits.rarity(step) + Math.min(change / 6, 1)), "");
+                operation *= 0.85;
+                if (step.received != null && step.received.isFromClient() && mentions.areIn(step.received)) {
+                    add(step, mentioned, "");
+                    mentioned *= 0.8;
+                }
+            } else if (past.get(step.number) && !step.isStart() && !habits.isRoutine(step) && !isQuietSync(step)) {
+                add(step, CONTEXT * recency * (habits.rarity(step) / 2 + 1.5 * habits.upheaval(step)), "");
                 recency = Math.max(0.5, recency * 0.99);
             }
         }
@@ -118,13 +127,6 @@ final class Ranking {
 
     /** Weighs the last changes of the fields that hold the keys and values of the symptoms, where they were read. */
     private void weighValues() {
-        var wanted = new TreeSet<String>();
-        symptoms.messages().forEach(message -> wanted.addAll(literals(message.body)));
-        symptoms.failure().effects.stream()
-                .filter(effect -> effect.kind() == Effect.Kind.FAILURE)
-                .forEach(effect -> wanted.addAll(literals(effect.text())));
-        var readers = new TreeMap<String, Step>();
-        chain(symptoms.failure()).forEach(step -> readers.putIfAbsent(step.node, step));
         var seen = new TreeSet<String>();
         double weight = EVIDENCE;
         for (var step : steps.reversed()) {
@@ -134,38 +136,20 @@ final class Ranking {
             }
             for (var change : habits.notable(step)) {
                 if (seen.add(step.node + " " + change.path()) && !step.isStart()) {
-                    double match = match(change, wanted) * Math.sqrt(habits.rarity(step, change));
-                    if (match > 0) {
-                        add(step, weight * match, match > 0.5 ? "last change of " + change.path() : "");
-                        weight *= 0.95;
+                    double match = mentions.match(change);
+                    if (match == 1) {
+                        add(step, weight, "last change of " + change.path());
+                        weight *= 0.8;
+                    } else if (match > 0) {
+                        add(step, EVIDENCE * match * habits.rarity(step, change), "");
                     }
                 }
             }
         }
     }
 
-    /** Returns 1 if both the key and the value of an entry are wanted. Either alone is often a coincidence. */
-    private static double match(Change change, Set<String> wanted) {
-        if (change.after() == null) {
-            return 0;
-        }
-        boolean hasKey = wanted.stream().anyMatch(key -> change.path().contains("[" + key + "]"));
-        boolean hasValue = wanted.contains(change.after().replace("\"", ""))
-                || (hasKey && change.after().equals(Snapshot.PRESENT));
-        return (hasKey ? 0.5 : 0) + (hasValue ? 0.5 : 0);
-    }
-
-    private static List<String> literals(String value) {
-        return LITERAL.matcher(value)
-                .results()
-                .map(match -> match.group().replace("\"", ""))
-                .toList();
-    }
-
     /** Weighs the news that had not reached the nodes on which the failure arose. Retries count once. */
     private void weighMissingMessages() {
-        var readers = new TreeMap<String, Step>();
-        chain(symptoms.failure()).forEach(step -> readers.putIfAbsent(step.node, step));
         var seen = new TreeSet<String>();
         for (var step : steps) {
             for (var message : step.sent()) {
@@ -185,43 +169,53 @@ final class Ranking {
         }
     }
 
-    /** Weighs duplicated, overtaken and outdated messages that had an effect. */
+    /** Weighs duplicated, overtaken and outdated messages. The more of them a run has, the less each one says. */
     private void weighDisorder() {
-        var newest = new TreeMap<String, Long>();
+        var newest = new TreeMap<String, Step>();
         var restarts = new TreeMap<String, Long>();
         var bodies = new LinkedHashMap<String, Step>();
+        var byType = new TreeMap<String, List<Pick>>();
         for (var step : steps) {
             var message = step.received;
             if (step.kind == Step.Kind.RESTART) {
                 restarts.put(step.node, step.atNanos);
             }
-            if (message == null || message.isFromClient()) {
+            if (message == null || message.isFromClient() || !past.get(step.number)) {
                 continue;
             }
             var link = message.src + " " + message.dest;
-            boolean isOvertaken = newest.merge(link, message.sentNanos, Math::max) > message.sentNanos;
-            if (!past.get(step.number) || !habits.makesProgress(step)) {
-                continue;
-            }
-            var same = bodies.put(link + " " + message.type + message.body, step);
+            var overtaker = newest.merge(link, step, (old, now) -> sentNanos(old) > sentNanos(now) ? old : now);
+            var found = byType.computeIfAbsent(message.type, absent -> new ArrayList<>());
+            boolean hasEffect = habits.makesProgress(step);
+            var same = hasEffect ? bodies.put(link + " " + message.type + message.body, step) : null;
             if (!message.deliveries.getFirst().equals(step)) {
-                add(step, EVIDENCE, "duplicate of #" + message.deliveries.getFirst().number);
+                if (hasEffect) {
+                    found.add(new Pick(step, "duplicate of #" + message.deliveries.getFirst().number));
+                }
             } else if (same != null && !message.body.isEmpty() && message.inReplyTo < 0) {
-                add(step, HINT, "same message as in #" + same.number);
-            } else if (message.sentNanos < restarts.getOrDefault(step.node, 0L)) {
-                add(step, CONTEXT, "sent before the restart");
-            } else if (isOvertaken) {
-                add(step, HINT, "overtaken, sent " + Text.duration(step.atNanos - message.sentNanos) + " earlier");
+                found.add(new Pick(step, "same message as in #" + same.number));
+            } else if (hasEffect && message.sentNanos < restarts.getOrDefault(step.node, 0L)) {
+                found.add(new Pick(step, "sent before the restart"));
+            } else if (!overtaker.equals(step) && !habits.isRoutine(step)) {
+                found.add(new Pick(step, "overtaken by #" + overtaker.number));
             }
         }
+        byType.values().forEach(found -> found.forEach(pick -> add(pick.step, HINT / found.size(), pick.why)));
+    }
+
+    private static long sentNanos(Step delivery) {
+        return Objects.requireNonNull(delivery.received).sentNanos;
     }
 
     /** Weighs restarts, the steps whose changes they undid, and the messages that were sent ahead of a lost write. */
     private void weighCrashes() {
         var writers = new LinkedHashMap<String, Step>();
         for (var step : steps) {
+            if (step.hasFailedToSync) {
+                add(step, step.sent().isEmpty() ? HINT : 1.5 * EVIDENCE, "");
+            }
             for (var writer : step.unsynced) {
-                add(writer, writer.sent().isEmpty() ? HINT : 1.5 * EVIDENCE, "not synced before #" + step.number);
+                add(writer, writer.sent().isEmpty() ? CONTEXT : 1.5 * EVIDENCE, "not synced before #" + step.number);
                 add(step, HINT, "");
             }
             if (step.kind == Step.Kind.RESTART && past.get(step.number)) {
@@ -229,7 +223,7 @@ final class Ranking {
                 for (var change : habits.notable(step)) {
                     var writer = writers.get(step.node + " " + change.path());
                     if (writer != null && !writer.isStart()) {
-                        add(writer, HINT * habits.rarity(writer, change), "forgotten in #" + step.number);
+                        add(writer, HINT * Math.max(mentions.match(change), habits.rarity(writer, change) * habits.rarity(writer)), "forgotten in #" + step.number);
                     }
                 }
             }

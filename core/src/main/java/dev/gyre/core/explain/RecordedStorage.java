@@ -76,7 +76,7 @@ record RecordedStorage(Storage storage, NodeRecorder recorder) implements Storag
 
         @Override
         public void write(long position, ByteBuffer bytes) {
-            recorder.wrote(name(), "writes " + bytes.remaining() + " bytes to " + name() + " at " + position);
+            recorder.wrote(name(), "writes " + Text.bytes(bytes.remaining()) + " to " + name() + " at " + position);
             file.write(position, bytes);
         }
 
@@ -87,7 +87,7 @@ record RecordedStorage(Storage storage, NodeRecorder recorder) implements Storag
 
         @Override
         public void truncate(long size) {
-            recorder.wrote(name(), "truncates " + name() + " to " + size + " bytes");
+            recorder.wrote(name(), "truncates " + name() + " to " + Text.bytes(size));
             file.truncate(size);
         }
 

@@ -136,6 +136,13 @@ public final class Recorder {
         List.copyOf(activeFaults.keySet()).stream().filter(key -> key.startsWith(prefix)).forEach(this::faultEnded);
     }
 
+    /** Records that the run was given up after its latest step, as in a livelock. */
+    public void aborted(String text) {
+        if (!steps.isEmpty() && !steps.getLast().has(Effect.Kind.FAILURE)) {
+            steps.getLast().effects.add(new Effect(Effect.Kind.FAILURE, text, List.of(), null));
+        }
+    }
+
     /** Records that the requests from a time on only confirmed that the cluster has recovered. */
     public void probesPassed(long fromNanos) {
         probesFromNanos = fromNanos;

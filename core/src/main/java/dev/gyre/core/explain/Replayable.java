@@ -10,6 +10,9 @@ public interface Replayable {
     /** Returns whether the run can be given other futures, which takes a script from which to remove faults. */
     boolean hasFutures();
 
+    /** Returns the sentence that says what failed. */
+    String verdict();
+
     /** Returns the operations that the verdict names. */
     default List<Blame> blamed() {
         return List.of();

@@ -72,7 +72,7 @@ public record Reporting(Optional<Path> pages, Duration futuresTime, int step, Op
             return Optional.empty();
         }
         var end = recorder.forEnd(run.blamed()).filter(second -> run.fails(Rerun.recorded(second)));
-        var explanation = new Explanation(end.orElse(recorder), run.blamed());
+        var explanation = new Explanation(end.orElse(recorder), run.blamed(), run.verdict());
         if (step > 0) {
             explanation.stop = Optional.of(recorder.describeStop());
         } else if (pages.isPresent() && run.hasFutures()) {

@@ -86,8 +86,8 @@ final class Snapshot {
             case Contents.Sequence sequence -> readElements(part, sequence);
             case Contents.Mapping mapping -> readEntries(part, mapping);
             case Contents.Struct struct -> {
-                var line = struct.isRecord() && part.depth > 0 ? ValueText.of(part.value, Contents.TEXT_MAX) : null;
-                if (line != null && line.length() < (isEntry ? Contents.TEXT_MAX - 1 : KEY_MAX)) {
+                var line = struct.isRecord() && isEntry ? ValueText.of(part.value, Contents.TEXT_MAX) : null;
+                if (line != null && line.length() < Contents.TEXT_MAX - 1) {
                     values.put(part.path, line);
                 } else {
                     readFields(part, struct.type(), struct.fields());

@@ -1,5 +1,6 @@
 package dev.gyre.core.explain;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 
@@ -22,7 +23,9 @@ record SourceLine(String className, String method, String file, int line) {
                 .limit(FRAMES_MAX)
                 .toList());
         frames.forEach(frame -> sources.searchNear(frame.getDeclaringClass()));
-        return frames.stream().map(frame -> of(frame.toStackTraceElement())).toList();
+        var lines = new LinkedHashMap<String, SourceLine>(); // a lambda is often on the line of its caller
+        frames.stream().map(frame -> of(frame.toStackTraceElement())).forEach(line -> lines.putIfAbsent(line.place(), line));
+        return List.copyOf(lines.values());
     }
 
     String place() {

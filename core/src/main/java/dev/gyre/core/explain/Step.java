@@ -41,6 +41,8 @@ final class Step {
     /** The step that sent the message, set the timer or requested the sync. */
     @Nullable Step trigger;
 
+    boolean hasFailedToSync;
+
     /** The time at which a fault ended. */
     long untilNanos = Long.MAX_VALUE;
 

@@ -14,6 +14,10 @@ final class Text {
         return nanos < 1_000_000_000 ? Math.round(nanos / 1e6) + " ms" : seconds(nanos);
     }
 
+    static String bytes(long count) {
+        return count + (count == 1 ? " byte" : " bytes");
+    }
+
     static String abridged(CharSequence text, int max) {
         if (text.length() <= max) {
             return text.toString();

@@ -96,6 +96,6 @@ public final class MessageStory {
 
     /** Returns the steps that matter, one event per line. They are chosen by their causes, so the arguments are unused. */
     public List<String> lines(List<String> nodes, long fromNanos) {
-        return ConsoleReport.lines(new Explanation(recorder, List.of()));
+        return ConsoleReport.lines(new Explanation(recorder, List.of(), ""));
     }
 }

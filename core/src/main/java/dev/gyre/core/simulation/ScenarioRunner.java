@@ -152,6 +152,11 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         }
 
         @Override
+        public String verdict() {
+            return attempt.failure().map(Throwable::getMessage).orElse("");
+        }
+
+        @Override
         public boolean hasFutures() {
             return followsScript;
         }

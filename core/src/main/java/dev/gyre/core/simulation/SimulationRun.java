@@ -436,6 +436,7 @@ public final class SimulationRun<M> {
         do {
             log.requireNoNodeFailure();
             budget.exceeded().ifPresent(livelock -> {
+                timeline.recorder().ifPresent(recorder -> recorder.aborted(livelock));
                 throw new Livelock(livelock);
             });
         } while (continues.getAsBoolean() && timeline.runNext(untilNanos));

@@ -31,7 +31,9 @@ class Run {
       .map(([number, why]) => Object.assign(this.step(number), {why, isPick: true}))
       .sort((a, b) => a.number - b.number);
     this.faults = this.steps.filter(step => step.kind === 'fault');
-    this.nodes = [...new Set([...this.steps.map(step => step.node), ...this.messages.map(message => message.dest)])]
+    // Built-in services that nobody uses only ever start.
+    const active = this.steps.filter(step => step.kind !== 'start' || step.changes.length || step.isPick);
+    this.nodes = [...new Set([...active.map(step => step.node), ...this.messages.flatMap(each => [each.src, each.dest])])]
       .filter(id => id && !isClient(id))
       .sort(naturally);
     this.linkSteps();

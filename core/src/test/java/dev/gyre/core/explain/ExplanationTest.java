@@ -1,11 +1,13 @@
 package dev.gyre.core.explain;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.MemoryStorage;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -137,5 +139,16 @@ class ExplanationTest {
         assertThat(second.steps.getFirst().number).isEqualTo(11);
         assertThat(second.steps.getLast().number).isEqualTo(steps);
         assertThat(second.forEnd(List.of())).isEmpty();
+    }
+
+    @Test
+    void stepPropertyMayNameTheRunsOfTheShrinker() {
+        var properties = new Properties();
+        properties.setProperty("gyre.step", "137:42");
+        assertThat(Reporting.of(properties).step()).isEqualTo(42);
+        assertThat(Reporting.of(properties).shrinkRuns()).hasValue(137);
+
+        properties.setProperty("gyre.step", "#42");
+        assertThatThrownBy(() -> Reporting.of(properties)).hasMessageContainingAll("gyre.step", "#42");
     }
 }

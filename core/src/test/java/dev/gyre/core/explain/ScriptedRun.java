@@ -111,6 +111,6 @@ final class ScriptedRun {
     }
 
     Explanation explain() {
-        return new Explanation(recorder, blamed);
+        return new Explanation(recorder, blamed, "");
     }
 }

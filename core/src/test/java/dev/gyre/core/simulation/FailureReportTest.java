@@ -96,17 +96,15 @@ class FailureReportTest {
                 .containsSubsequence(
                         "seed 1 fails",
                         "[hops]",
-                        "Shrunk from",
-                        "clients          n0               n1",
-                        "0.100 s  │─ start ───────►│                │",
-                        "0.100 s  │                ↺                │  pass to itself  {\"hops\":1}",
-                        "0.100 s  │                ·                │  n0: relaying after 0 hops",
-                        "0.120 s  │                │─ pass ────────►│  {\"hops\":2}",
-                        "0.120 s  │                │                ·  n1: relaying after 2 hops",
-                        "0.120 s  │                │                ✗  n1 fails: java.lang.AssertionError",
                         "n1 failed at 0.120000 s with java.lang.AssertionError",
-                        "FailureReportTest.relay(FailureReportTest.java:")
-                .doesNotContain("The story is cut")
+                        "FailureReportTest.relay(FailureReportTest.java:",
+                        "Shrunk from",
+                        "0.100 s  n0: start from c1",
+                        "logs: relaying after 0 hops",
+                        "sends pass {hops: 1} to n0  at FailureReportTest.java:",
+                        "► #5      0.120 s  n1: pass {hops: 2} from n0",
+                        "logs: relaying after 2 hops",
+                        "throws java.lang.AssertionError")
                 .endsWith("Replay: replay 1");
     }
 
@@ -119,7 +117,7 @@ class FailureReportTest {
     }
 
     @Test
-    void longStoryKeepsItsEndAndSaysThatItIsCut() {
+    void longStoryKeepsItsEnd() {
         var requests = new AtomicInteger();
         var simulation = cluster((payload, node, network) -> {
                     if (requests.incrementAndGet() == 24) {
@@ -131,10 +129,10 @@ class FailureReportTest {
         assertThatThrownBy(() -> simulation.test(FailureReportTest::startOften))
                 .message()
                 .containsSubsequence(
-                        "2.300 s  │◄ done ─────────│",
-                        "2.400 s  │─ start ───────►│",
-                        "n0 fails: java.lang.IllegalStateException: one too many",
-                        "The story is cut. Not shown: 26 more messages.");
+                        "2.300 s  n0: start from c1",
+                        "2.400 s  n0: start from c1",
+                        "throws java.lang.IllegalStateException: one too many")
+                .doesNotContain("0.100 s");
     }
 
     @Test

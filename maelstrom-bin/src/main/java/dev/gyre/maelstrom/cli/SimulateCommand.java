@@ -10,6 +10,7 @@ import dev.gyre.maelstrom.store.RunArguments;
 import dev.gyre.maelstrom.store.StoreFolder;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.result.SweepSummary;
+import dev.gyre.workloads.shrink.FailedRun;
 import dev.gyre.workloads.shrink.Script;
 import dev.gyre.workloads.shrink.ScriptFile;
 import dev.gyre.workloads.shrink.ScriptRunner;
@@ -238,7 +239,7 @@ final class SimulateCommand extends Subcommand {
             console.progress("shrinking the failure of seed " + seed.number());
             shrunk = shrink(report.folder().path(), settings, nodes, Optional.empty(), shrinking);
         }
-        shrunk.map(TestRunner.Report::results).orElse(seed.trial().results()).sentences().forEach(console::print);
+        shrunk.map(it -> FailedRun.briefly(it.run(), it.results())).orElse(seed.trial().results().sentences()).forEach(console::print);
         console.print("");
         console.print("Seed " + seed.number() + " failed"
                 + (before == 0 ? "" : "; the " + Phrases.count(before, "seed") + " before it passed") + ". See "
@@ -336,7 +337,7 @@ final class SimulateCommand extends Subcommand {
             console.print("This run cannot be shrunk: its history is not invalid, or the failure is not reproducible.");
             return ExitCode.UNKNOWN;
         }
-        report.get().results().sentences().forEach(console::print);
+        FailedRun.briefly(report.get().run(), report.get().results()).forEach(console::print);
         console.print("");
         printShrunk(report.get());
         console.print("");

@@ -28,7 +28,7 @@ public final class JournalExplainer {
         if (end.isPresent()) {
             read(journal, run, end.get());
         }
-        return new Explanation(end.orElse(recorder), blamed);
+        return new Explanation(end.orElse(recorder), blamed, results.sentences().getFirst());
     }
 
     private static void read(Path journal, RunResult<?, ?> run, Recorder recorder) throws IOException {

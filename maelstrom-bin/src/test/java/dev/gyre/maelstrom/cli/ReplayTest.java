@@ -30,7 +30,7 @@ class ReplayTest extends CommandLineTest {
         assertThat(latest())
                 .isDirectoryContaining("glob:**results.edn")
                 .isDirectoryContaining("glob:**history.jsonl")
-                .isDirectoryContaining("glob:**messages.svg")
+                .isDirectoryContaining("glob:**failure.html")
                 .isDirectoryContaining("glob:**timeline.html")
                 .isDirectoryContaining("glob:**run.json");
         assertThat(out())
@@ -52,6 +52,10 @@ class ReplayTest extends CommandLineTest {
                 .contains("wrongPlease echo")
                 .endsWith(ResultsFormatter.BAD + "\n");
         assertThat(latest()).isNotEqualTo(first);
+
+        assertThat(command("replay --stop-at 5")).isOne();
+        assertThat(out()).contains("Step 5 ran on n");
+        assertThat(command("replay --stop-at 0")).isEqualTo(ExitCode.USAGE);
 
         // a replay can be replayed, is what is replayed without a name, and may show more
         assertThat(command("replay --log-net-send")).isOne();

@@ -41,7 +41,7 @@ class ShrinkCommandTest extends CommandLineTest {
         assertThat(latest().resolve("shrunk")).doesNotExist();
 
         assertThat(command("shrink")).isOne();
-        assertThat(out()).startsWith("Shrunk from 2 nodes, ").endsWith(ResultsFormatter.BAD + "\n");
+        assertThat(out()).contains("\nShrunk from 2 nodes, ").endsWith(ResultsFormatter.BAD + "\n");
         assertThat(latest().resolve("shrunk").resolve("script.json")).exists();
     }
 

@@ -97,11 +97,10 @@ class SimulateCommandTest extends CommandLineTest {
                         "Misbehaving.misbehave(UserServices.java:",
                         "href=\"shrunk/index.html\"",
                         "maelstrom replay " + shrunk,
-                        "log of n",
-                        "&lt;b&gt;request 3&lt;/b&gt;",
                         "<h2>Results",
                         "<code>4 s</code>")
-                .doesNotContain("<b>request").containsPattern(shrunkTo(1, 0, 3));
+                .contains("href=\"shrunk/failure.html\"").containsPattern(shrunkTo(1, 0, 3));
+        assertThat(stored("shrunk/failure.html")).contains("b>request 3").doesNotContain("<b>request");
     }
 
     @Test
@@ -118,7 +117,7 @@ class SimulateCommandTest extends CommandLineTest {
         assertThat(command(misbehaving("circles", "--step-budget 500"))).isOne();
         assertThat(result("/failure/kind")).isEqualTo("livelock");
 assertThat(out()).startsWith(result("/failure/sentence"))
-                .contains("n0 -> n1 pass").containsPattern(shrunkTo(2, 0, 1) + "►");
+                .contains("n0 -> n1 pass").containsPattern(shrunkTo(2, 0, 1)).containsPattern("►.* pass ");
 
         assertThat(command("replay")).isOne();
         assertThat(out()).contains("after 500 steps");

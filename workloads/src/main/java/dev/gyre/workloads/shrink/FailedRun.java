@@ -44,6 +44,11 @@ public record FailedRun(ScriptRunner runner, Optional<Script> script, RunResult<
     }
 
     @Override
+    public String verdict() {
+        return results.sentences().getFirst();
+    }
+
+    @Override
     public List<Blame> blamed() {
         return blamed(run, results);
     }
@@ -61,5 +66,10 @@ public record FailedRun(ScriptRunner runner, Optional<Script> script, RunResult<
                         operation.invokedNanos(),
                         operation.completedNanos()))
                 .toList();
+    }
+
+    /** Returns the sentences to print above the steps of a shrunk run. The steps replace a checker's context. */
+    public static List<String> briefly(RunResult<?, ?> run, Results results) {
+        return run.failure().isEmpty() && run.stall().isEmpty() ? results.sentences().subList(0, 1) : results.sentences();
     }
 }

@@ -24,9 +24,13 @@ public record RecordingObserver(Recorder recorder) implements RunObserver {
 
     /** Records how the run has ended. */
     public void ended(RunResult<?, ?> run) {
-        run.failure()
-                .filter(failure -> !failure.node().isEmpty())
-                .ifPresent(failure -> recorder.node(failure.node()).failed(failure.sentence(), List.of()));
+        run.failure().ifPresent(failure -> {
+            if (failure.node().isEmpty()) {
+                recorder.aborted(failure.sentence());
+            } else {
+                recorder.node(failure.node()).failed(failure.sentence(), List.of());
+            }
+        });
         if (run.stall().isEmpty() && !run.history().isEmpty()) {
             recorder.probesPassed(run.history().getLast().invokedNanos() + 1);
         }
