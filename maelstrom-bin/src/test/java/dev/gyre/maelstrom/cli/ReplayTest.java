@@ -30,7 +30,7 @@ class ReplayTest extends CommandLineTest {
         assertThat(latest())
                 .isDirectoryContaining("glob:**results.edn")
                 .isDirectoryContaining("glob:**history.jsonl")
-                .isDirectoryContaining("glob:**failure.html")
+                .isDirectoryRecursivelyContaining("glob:**shrunk/failure.html")
                 .isDirectoryContaining("glob:**timeline.html")
                 .isDirectoryContaining("glob:**run.json");
         assertThat(out())
