@@ -75,6 +75,16 @@ public final class Agenda {
         return at(Math.addExact(nowNanos(), delayNanos), action);
     }
 
+    /**
+     * Schedules an action for the first instant after a delay at which nothing precedes it. A script schedules its
+     * steps before all other events, so only such an action keeps its place among them when the script is followed.
+     */
+    Item firstAfter(long delayNanos, Runnable action) {
+        var item = after(delayNanos, action);
+        item.mustBeFirst = true;
+        return item;
+    }
+
     void suspend() {
         suspendedAtNanos = OptionalLong.of(nowNanos());
     }
@@ -89,8 +99,9 @@ public final class Agenda {
 
     /** A scheduled action. */
     public final class Item {
-        private final long dueNanos;
         private final Runnable action;
+        private long dueNanos;
+        private boolean mustBeFirst;
         private Timeline.@Nullable Handle handle;
 
         private Item(long dueNanos, Runnable action) {
@@ -106,6 +117,9 @@ public final class Agenda {
             if (isSuspended()) {
                 postponed.add(this);
             } else if (nowNanos() < dueNanos) {
+                schedule();
+            } else if (mustBeFirst && timeline.stepsAtInstant() > 1) {
+                dueNanos = nowNanos() + 1;
                 schedule();
             } else {
                 action.run();

@@ -20,6 +20,10 @@ final class ClockFault implements FaultType {
         var node = nodes.get(random.nextInt(nodes.size()));
         int jumpMillis = random.nextInt(JUMP_MAX_MILLIS + 1);
         double rate = 1 + (2 * random.nextDouble() - 1) * DRIFT_MAX;
+        return target(node, jumpMillis, rate);
+    }
+
+    static List<String> target(String node, long jumpMillis, double rate) {
         return List.of(node + FaultArguments.SEPARATOR + jumpMillis + FaultArguments.SEPARATOR + rate);
     }
 

@@ -5,14 +5,15 @@ import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.core.simulation.Timeline;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Watches the messages of the nodes, so that faults can aim at the leader, or at a node that has just done something. */
 public final class ClusterActivity implements SimulatedNetwork.Observer {
@@ -20,11 +21,12 @@ public final class ClusterActivity implements SimulatedNetwork.Observer {
     private static final long HALF_LIFE_NANOS = 1_000_000_000;
 
     private final Timeline timeline;
-    private final List<String> nodes;
     private final LeaderFinder leaderFinder;
     private final Function<String, OptionalLong> leadsSince;
-    private final Map<String, Integer> recentByType = new TreeMap<>();
+    private final Map<String, Map<String, Integer>> recentBySender = new LinkedHashMap<>();
     private long halvedNanos;
+    private long events;
+    private @Nullable MomentFinder moments;
     private Optional<Ambush> ambush = Optional.empty();
     private Optional<String> lastVictim = Optional.empty();
 
@@ -37,7 +39,7 @@ public final class ClusterActivity implements SimulatedNetwork.Observer {
      */
     public ClusterActivity(Timeline timeline, List<String> nodes, Function<String, OptionalLong> leadsSince) {
         this.timeline = timeline;
-        this.nodes = nodes;
+        nodes.forEach(node -> recentBySender.put(node, new LinkedHashMap<>()));
         this.leaderFinder = new LeaderFinder(nodes);
         this.leadsSince = leadsSince;
     }
@@ -52,8 +54,30 @@ public final class ClusterActivity implements SimulatedNetwork.Observer {
         return lastVictim;
     }
 
+    /** Returns the number of messages and of the nodes' steps, which is the same when a script repeats the run. */
+    long events() {
+        return events;
+    }
+
     /** Takes note of a step of a simulated node. */
-    public void stepped(SimulatedNode<?, ?> node) {}
+    public void stepped(SimulatedNode<?, ?> node) {
+        events++;
+        if (moments != null) {
+            moments.stepped(node);
+        }
+    }
+
+    /** Passes all further messages and steps to a finder. */
+    void feed(MomentFinder finder) {
+        moments = finder;
+    }
+
+    @Override
+    public void received(long number, Letter letter) {
+        if (moments != null) {
+            moments.received(number, letter);
+        }
+    }
 
     void struck(String node) {
         lastVictim = Optional.of(node);
@@ -69,15 +93,20 @@ public final class ClusterActivity implements SimulatedNetwork.Observer {
 
     @Override
     public void sent(long number, Letter letter) {
+        events++;
         leaderFinder.sent(letter.src(), letter.dest(), timeline.nowNanos());
-        if (!nodes.contains(letter.src()) || letter.type().equals("init_ok")) {
+        if (moments != null) {
+            moments.sent(number, letter);
+        }
+        var recentByType = recentBySender.get(letter.src());
+        if (recentByType == null || letter.type().equals("init_ok")) {
             return;
         }
         if (timeline.nowNanos() - halvedNanos >= HALF_LIFE_NANOS) {
             halvedNanos = timeline.nowNanos();
-            recentByType.replaceAll((type, count) -> count / 2);
+            recentBySender.values().forEach(counts -> counts.replaceAll((type, count) -> count / 2));
         }
-        int recent = recentByType.merge(letter.src() + " " + letter.type(), 1, Integer::sum);
+        int recent = recentByType.merge(letter.type(), 1, Integer::sum);
         if (ambush.isPresent() && ambush.get().random.nextDouble() * (1 + recent * Math.sqrt(recent)) < 1) {
             var strike = ambush.get().strike;
             ambush = Optional.empty();

@@ -64,11 +64,13 @@ public final class Faults {
                     (net, src, dest) -> net.slow(src, dest, SLOW_LINK_FACTOR),
                     (net, src, dest) -> net.slow(src, dest, 1)),
             new LinkFault("clog", SimulatedNetwork::clog, SimulatedNetwork::unclog),
-            new RandomShareFault(
-                    "loss", MESSAGES, (target, share) -> target.network().lose(share)),
-            new RandomShareFault(
-                    "duplicate", MESSAGES, (target, share) -> target.network().duplicate(share)),
-            new ReorderFault(),
+            new MessageFault(
+                    new RandomShareFault("loss", MESSAGES, (target, share) -> target.network().lose(share)),
+                    SimulatedNetwork.Fate.LOST),
+            new MessageFault(
+                    new RandomShareFault("duplicate", MESSAGES, (target, share) -> target.network().duplicate(share)),
+                    SimulatedNetwork.Fate.REPEATED),
+            new MessageFault(new ReorderFault(), SimulatedNetwork.Fate.HELD),
             new NodeFault(
                     "services",
                     false,
@@ -152,6 +154,11 @@ public final class Faults {
     /** Returns whether a fault of {@code all} may make a node lose what it has in memory. */
     public static boolean mayCrash(String name) {
         return CRASHING.contains(name);
+    }
+
+    /** Returns whether a guided run aims this fault at steps of the nodes. */
+    public static boolean canBeGuided(String name) {
+        return !Tactic.of(name).isEmpty();
     }
 
     /** Returns the fault with the given name, if there is one. */

@@ -16,8 +16,8 @@ final class LongOutage implements FaultType {
     private static final double MIN_SECONDS = 60;
     private static final double MAX_SECONDS = 48 * 3600;
 
-    /** About ten minutes of a small Raft cluster, and a few times the steps of a usual run. */
-    private static final long STEPS_MAX = 50_000;
+    /** About ten minutes of a small Raft cluster, and a few times the events of a usual run. */
+    private static final long EVENTS_MAX = 80_000;
 
     private static final Duration TICK = Duration.ofSeconds(10);
 
@@ -60,18 +60,18 @@ final class LongOutage implements FaultType {
         pass(
                 target,
                 Duration.ofSeconds((long) seconds),
-                target.agenda().timeline().steps() + STEPS_MAX);
+                target.activity().events() + EVENTS_MAX);
         return "of up to " + text + " s, in which the clients are idle";
     }
 
-    private static void pass(FaultTarget target, Duration rest, long lastStep) {
+    private static void pass(FaultTarget target, Duration rest, long lastEvent) {
         var agenda = target.agenda();
         if (!agenda.isSuspended()) {
             return;
         }
-        if (rest.isPositive() && agenda.timeline().steps() < lastStep) {
+        if (rest.isPositive() && target.activity().events() < lastEvent) {
             var tick = rest.compareTo(TICK) < 0 ? rest : TICK;
-            agenda.timeline().after(tick.toNanos(), () -> pass(target, rest.minus(tick), lastStep));
+            agenda.timeline().after(tick.toNanos(), () -> pass(target, rest.minus(tick), lastEvent));
             return;
         }
         if (rest.isPositive() && target.allows(Faults.PAUSE)) {

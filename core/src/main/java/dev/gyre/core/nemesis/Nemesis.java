@@ -7,6 +7,7 @@ import dev.gyre.core.simulation.RandomStreams;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,12 +34,15 @@ public final class Nemesis {
     private final long intervalNanos;
     private final Consumer<Step> observer;
     private final List<Cycle> cycles = new ArrayList<>();
-    private final List<Injector> injectors = new ArrayList<>();
+    /** The injectors by kind, in the order in which they are healed at the end. */
+    private final Map<String, Injector> injectors = new LinkedHashMap<>();
+
     private final List<ScheduledFault> strikes = new ArrayList<>();
     private final Map<String, String> active = new TreeMap<>();
     /** The nodes that each active kind of fault stops. */
     private final SortedMap<String, List<String>> inForce = new TreeMap<>();
 
+    private Optional<Guide> guide = Optional.empty();
     private long majorityLossMaxNanos;
     private long beganNanos;
     private boolean isStopped;
@@ -95,15 +99,41 @@ public final class Nemesis {
         quietUntilNanos = agenda.nowNanos() + 1;
     }
 
+    /**
+     * Makes a {@link Guide} time the faults that it can aim. Call before {@link #start}.
+     *
+     * @param prompt makes a client send a request to a node soon, if the test allows that
+     */
+    public void guide(RandomStreams random, Consumer<String> prompt) {
+        guide = Optional.of(new Guide(target, random.fork("guide"), () -> hasMajority, prompt));
+    }
+
+    /**
+     * Makes {@link #stop} heal faults in the same order as if these kinds had been started. Call before
+     * {@link #follow}.
+     */
+    public void healInOrderOf(Collection<FaultType> faults) {
+        faults.forEach(this::injector);
+    }
+
+    private Injector injector(FaultType fault) {
+        return injectors.computeIfAbsent(fault.name(), name -> new Injector(fault));
+    }
+
     /** Starts the schedules of some kinds of faults. */
     public void start(Collection<FaultType> faults, RandomStreams random) {
         beganNanos = agenda.nowNanos();
         majorityFromNanos = beganNanos;
         for (var fault : faults) {
-            var cycle = new Cycle(fault, random.fork("fault " + fault.name()));
-            cycles.add(cycle);
-            at(fault.firstNanos(cycle.random), cycle::begin);
+            if (guide.isPresent() && Faults.canBeGuided(fault.name())) {
+                guide.get().add(fault.name(), injector(fault));
+            } else {
+                var cycle = new Cycle(fault, random.fork("fault " + fault.name()));
+                cycles.add(cycle);
+                at(fault.firstNanos(cycle.random), cycle::begin);
+            }
         }
+        guide.ifPresent(Guide::start);
     }
 
     /**
@@ -116,13 +146,9 @@ public final class Nemesis {
     public void follow(List<ScheduledFault> given, Function<String, FaultType> types) {
         beganNanos = agenda.nowNanos();
         majorityFromNanos = beganNanos;
-        var kinds = new TreeMap<String, Injector>();
         var repaired = new TreeMap<String, Long>();
         for (var strike : given) {
-            var injector = kinds.computeIfAbsent(strike.fault(), name -> {
-                injectors.add(new Injector(types.apply(name)));
-                return injectors.getLast();
-            });
+            var injector = injectors.computeIfAbsent(strike.fault(), name -> new Injector(types.apply(name)));
             if (strike.fromNanos() < repaired.getOrDefault(strike.fault(), 0L)) {
                 throw new IllegalArgumentException("the fault " + strike.fault() + " starts at " + strike.fromNanos()
                         + " ns, before the previous fault of that kind is healed");
@@ -151,8 +177,9 @@ public final class Nemesis {
     public void stop() {
         isStopped = true;
         quietPeriodTimer.cancel();
-        cycles.forEach(Cycle::stop);
-        injectors.forEach(Injector::end);
+        guide.ifPresent(Guide::stop);
+        cycles.forEach(cycle -> cycle.next.cancel());
+        injectors.values().forEach(Injector::end);
     }
 
     /**
@@ -217,7 +244,7 @@ public final class Nemesis {
     }
 
     /** Injects and heals one kind of fault, and records each occurrence. */
-    private final class Injector {
+    private final class Injector implements Guide.Switch {
         private final FaultType fault;
         /** The index of the active occurrence in {@code strikes}, or -1. */
         private int strike = -1;
@@ -226,7 +253,13 @@ public final class Nemesis {
             this.fault = fault;
         }
 
-        void begin(List<String> what) {
+        @Override
+        public boolean isActive() {
+            return strike >= 0;
+        }
+
+        @Override
+        public void begin(List<String> what) {
             if (isStopped) {
                 return;
             }
@@ -239,7 +272,8 @@ public final class Nemesis {
             trackMajority();
         }
 
-        void end() {
+        @Override
+        public void end() {
             if (strike < 0) {
                 return;
             }
@@ -264,7 +298,7 @@ public final class Nemesis {
 
         Cycle(FaultType fault, RandomGenerator random) {
             this.fault = fault;
-            this.injector = new Injector(fault);
+            this.injector = injector(fault);
             this.random = random;
         }
 
@@ -297,11 +331,6 @@ public final class Nemesis {
                 next.cancel();
                 end();
             }
-        }
-
-        void stop() {
-            next.cancel();
-            injector.end();
         }
     }
 }

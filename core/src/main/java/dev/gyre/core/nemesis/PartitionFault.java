@@ -1,5 +1,6 @@
 package dev.gyre.core.nemesis;
 
+import dev.gyre.core.harness.Draws;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -16,9 +17,8 @@ public final class PartitionFault implements FaultType {
         if (nodes.size() < 2) {
             return List.of();
         }
-        var shapes = PartitionShape.values();
         var what = new ArrayList<String>();
-        what.add(shapes[random.nextInt(shapes.length)].label());
+        what.add(Draws.oneOf(random, PartitionShape.DRAWN).label());
         what.addAll(FaultArguments.shuffled(nodes, random));
         return what;
     }

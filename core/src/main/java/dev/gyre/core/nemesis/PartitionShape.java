@@ -16,7 +16,13 @@ enum PartitionShape {
     /** Two halves; of an odd number, the second is larger by one. */
     MAJORITY,
     /** Each node receives messages from a different majority that includes itself. */
-    MAJORITIES_RING;
+    MAJORITIES_RING,
+
+    /** Two halves, both of which reach the last node. */
+    BRIDGE;
+
+    /** The shapes of a partition that is not aimed. */
+    static final List<PartitionShape> DRAWN = List.of(ONE, MINORITY_THIRD, MAJORITY, MAJORITIES_RING);
 
     /** Returns the name of the shape, such as {@code minority-third}. */
     String label() {
@@ -44,6 +50,8 @@ enum PartitionShape {
                     case MINORITY_THIRD -> split(cut, nodes, Math.max(1, (nodes.size() - 1) / 3));
                     case MAJORITY -> split(cut, nodes, nodes.size() / 2);
                     case MAJORITIES_RING -> ring(cut, nodes);
+                    case BRIDGE ->
+                        split(cut, nodes.subList(0, nodes.size() - 1), nodes.size() / 2) + " over " + nodes.getLast();
                 };
     }
 

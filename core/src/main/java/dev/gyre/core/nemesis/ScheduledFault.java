@@ -61,6 +61,7 @@ public record ScheduledFault(String fault, List<String> what, long fromNanos, lo
         return one.equals(node)
                 || one.startsWith(node + LinkFault.TO)
                 || one.endsWith(LinkFault.TO + node)
+                || one.contains(LinkFault.TO + node + FaultArguments.SEPARATOR)
                 || one.startsWith(node + FaultArguments.SEPARATOR);
     }
 }

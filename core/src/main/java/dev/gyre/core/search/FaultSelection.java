@@ -6,6 +6,7 @@ import dev.gyre.core.simulation.RandomStreams;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
@@ -105,6 +106,9 @@ public record FaultSelection(List<String> names) {
             chosen.removeIf(name -> names.contains(ALL) && random.nextBoolean() && !names.contains(name));
             return chosen;
         }
+        if (world.isGuided()) {
+            return drawGuided(allowed, random);
+        }
         double share = names.stream().anyMatch(FaultSelection::isGroup)
                 ? (double) Draws.oneOf(random, KINDS_PER_SEED) / allowed.size()
                 : 0.5;
@@ -116,6 +120,34 @@ public record FaultSelection(List<String> names) {
             chosen.add(Faults.LONG_OUTAGE);
         }
         return chosen;
+    }
+
+    /**
+     * Returns whether a seed may be guided. One that keeps the named faults is not, because a guide may find no moment
+     * for them.
+     */
+    public boolean mayBeGuided(boolean keepsNamed) {
+        return (!keepsNamed || named().isEmpty())
+                && allowed(Edition.CURRENT).stream().anyMatch(Faults::canBeGuided);
+    }
+
+    /** Draws the faults of a guided run from allowed ones, of which at least one can be guided. */
+    public static List<String> drawGuided(List<String> allowed, RandomGenerator random) {
+        var chosen = new ArrayList<>(allowed);
+        chosen.removeIf(name -> random.nextDouble() >= guidedShare(name));
+        if (chosen.stream().noneMatch(Faults::canBeGuided)) {
+            chosen.add(Draws.oneOf(random, allowed.stream().filter(Faults::canBeGuided).toList()));
+        }
+        return chosen;
+    }
+
+    /** Returns the share of the guided runs that have a fault. */
+    private static double guidedShare(String name) {
+        return switch (name) {
+            case "partition" -> 0.7;
+            case Faults.KILL -> 0.5;
+            default -> Faults.canBeGuided(name) ? 0.25 : 0.04;
+        };
     }
 
     /** Favours the faults that aim, because they cause the changes of leader in which most bugs of replication lie. */

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param nemesisIntervalSeconds the mean time between two steps of a fault
  * @param encodesMessages whether the messages of simulated nodes pass through the real codec
  * @param hasLongOutage whether the faults, if there are any, are once prolonged by minutes or hours
+ * @param isGuided whether faults are aimed at unusual steps of the nodes, instead of following a rhythm
  */
 public record World(
         int nodeCount,
@@ -32,15 +33,22 @@ public record World(
         Keys keys,
         double nemesisIntervalSeconds,
         boolean encodesMessages,
-        boolean hasLongOutage) {
+        boolean hasLongOutage,
+        boolean isGuided) {
     /** Maelstrom's defaults. */
     public static final World FIXED = new World(
-            5, 1, 5, 60, Duration.ofDays(1), Latency.constant(Duration.ZERO), new Keys(10, 16, 4), 10, false, false);
+            5, 1, 5, 60, Duration.ofDays(1), Latency.constant(Duration.ZERO), new Keys(10, 16, 4), 10, false, false, false);
 
     /** A busy run is shorter, so that it has about this many operations and all seeds take a similar time. */
     private static final double OPERATIONS = 600;
 
     private static final double MIN_SECONDS = 10;
+
+    /** Most sweeps end with this seed, and must have tried every fault by then. Only half of these are guided. */
+    private static final int EARLY_SEEDS = 100;
+
+    /** The share of later seeds that are guided. They are cheaper, so the others still get a third of the time. */
+    private static final double GUIDED_SHARE = 0.9;
 
     /** A long outage costs as much as several seeds. */
     private static final int SEEDS_PER_LONG_OUTAGE = 20;
@@ -85,7 +93,34 @@ public record World(
                 keys,
                 Math.rint(Draws.logUniform(random, 3, 60)) / 10,
                 Draws.encodesMessages(random),
-                edition == Edition.CURRENT && timeLimitSeconds.isEmpty() && random.nextInt(SEEDS_PER_LONG_OUTAGE) == 1);
+                edition == Edition.CURRENT && timeLimitSeconds.isEmpty() && random.nextInt(SEEDS_PER_LONG_OUTAGE) == 1,
+                false);
+    }
+
+    /**
+     * Returns this world for some seeds, and a guided one for the others. A guided run is small and short and has few
+     * requests, because what counts is the number of elections and recoveries per second of CPU time. Its messages take
+     * time, so that a fault fits between a send and its delivery.
+     */
+    public World orGuided(RandomStreams streams) {
+        var random = streams.fork("guided world");
+        boolean isEarly = streams.seed() >= 0 && streams.seed() <= EARLY_SEEDS;
+        boolean guides = isEarly ? !hasLongOutage && random.nextBoolean() : random.nextDouble() < GUIDED_SHARE;
+        if (!guides) {
+            return this;
+        }
+        return new World(
+                Draws.oneOf(random, List.of(3, 3, 3, 3, 3, 3, 4, 5)),
+                Draws.oneOf(random, List.of(2, 2, 4)),
+                Math.min(rate, Math.rint(Draws.logUniform(random, 4, 40))),
+                MIN_SECONDS,
+                patience,
+                new Latency(latency.distribution(), (long) Draws.logUniform(random, 3e5, 3e7)),
+                keys,
+                nemesisIntervalSeconds,
+                false,
+                false,
+                true);
     }
 
     /** Returns this world with Maelstrom's load and latency. */
@@ -100,6 +135,7 @@ public record World(
                 FIXED.keys,
                 FIXED.nemesisIntervalSeconds,
                 encodesMessages,
+                false,
                 false);
     }
 }

@@ -77,6 +77,13 @@ record FaultSettings(
         return names;
     }
 
+    /** Returns the faults of the allowed kinds that a guided run may have. */
+    List<String> guided(boolean isThorough) {
+        return isThorough && isBroad(true)
+                ? allowed(true).stream().filter(Faults::canBeGuided).distinct().toList()
+                : List.of();
+    }
+
     /** Returns the names of all faults that may occur. */
     List<String> allowed(boolean isThorough) {
         return named.map(selection -> selection.allowed(Edition.CURRENT)).orElseGet(() -> {
@@ -104,11 +111,12 @@ record FaultSettings(
 
     /** Returns the name under which a summary counts a fault of the nemesis: the one by which the test has selected it. */
     String label(String fault) {
-        return Stream.of(ExtraFaultKind.values())
-                .filter(kind -> named.isEmpty() && kind.faultNames().contains(fault))
-                .map(Enum::name)
-                .findFirst()
-                .orElse(fault);
+        if (named.isPresent()) {
+            return fault;
+        }
+        var basic = kinds.stream().filter(kind -> kind.faultName().equals(Optional.of(fault)));
+        var extra = Stream.of(ExtraFaultKind.values()).filter(kind -> kind.faultNames().contains(fault));
+        return Stream.concat(basic.map(Enum::name), extra.map(Enum::name)).findFirst().orElse(fault);
     }
 
     /** Returns the outages that a single node may suffer. */

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param isFixed whether the run follows the script exactly, as while a failure is shrunk
  * @param nemesis the names of the faults that the nemesis injects
  * @param intervalNanos the mean time between two steps of such a fault
+ * @param isGuided whether the nemesis aims its faults at unusual steps of the nodes
  */
 record ScenarioWorld(
         ScenarioScript script,
@@ -23,7 +24,8 @@ record ScenarioWorld(
         long intervalNanos,
         Latency latency,
         boolean encodesMessages,
-        boolean restartsClocks) {
+        boolean restartsClocks,
+        boolean isGuided) {
     private static final Latency DEFAULT_LATENCY = Latency.exponential(Duration.ofMillis(10));
 
     /** An extra fault adds to the basic ones, so it strikes only a few times in a run. */
@@ -34,13 +36,16 @@ record ScenarioWorld(
                 .faults()
                 .named()
                 .map(selection -> ofNames(simulation, selection, streams))
-                .orElseGet(() -> ofKinds(simulation, streams));
+                .orElseGet(() -> ofKinds(simulation, streams).orGuided(simulation, streams));
     }
 
     private static ScenarioWorld ofNames(Simulation<?, ?> simulation, FaultSelection selection, RandomStreams streams) {
         selection.requireKnown(List.of());
         var world = World.draw(streams, simulation.givenChaos().map(chaos -> chaos.toNanos() / 1e9), Edition.CURRENT);
         boolean keepsNamed = streams.fork("named faults").nextBoolean();
+        if (selection.mayBeGuided(keepsNamed)) {
+            world = world.orGuided(streams);
+        }
         return new ScenarioWorld(
                 script(simulation, world.nodeCount(), streams),
                 false,
@@ -48,7 +53,8 @@ record ScenarioWorld(
                 Math.round(world.nemesisIntervalSeconds() * 1e9),
                 simulation.givenLatency().orElse(world.latency()),
                 world.encodesMessages(),
-                true);
+                true,
+                world.isGuided());
     }
 
     private static ScenarioWorld ofKinds(Simulation<?, ?> simulation, RandomStreams streams) {
@@ -76,7 +82,19 @@ record ScenarioWorld(
                         .givenLatency()
                         .orElseGet(() -> isThorough ? Latency.draw(streams.fork("latency")) : DEFAULT_LATENCY),
                 isThorough && Draws.encodesMessages(streams.fork("wire format")),
-                extras.contains(ExtraFaultKind.RESTARTING_CLOCK));
+                extras.contains(ExtraFaultKind.RESTARTING_CLOCK),
+                false);
+    }
+
+    /** Replaces the planned and the extra faults by guided ones in some seeds, if the simulation allows that. */
+    private ScenarioWorld orGuided(Simulation<?, ?> simulation, RandomStreams streams) {
+        var allowed = simulation.faults().guided(simulation.isThorough());
+        if (allowed.isEmpty() || !isEnabled("guide", streams)) {
+            return this;
+        }
+        var faults = FaultSelection.drawGuided(allowed, streams.fork("guided faults"));
+        return new ScenarioWorld(
+                script.withPlan(List.of()), false, faults, intervalNanos, latency, encodesMessages, restartsClocks, true);
     }
 
     /** Enables an extra fault in a third of the runs, whichever others are allowed. */
@@ -97,6 +115,6 @@ record ScenarioWorld(
 
     /** Returns this world with a script that the run follows exactly. */
     ScenarioWorld following(ScenarioScript fixed) {
-        return new ScenarioWorld(fixed, true, nemesis, intervalNanos, latency, encodesMessages, restartsClocks);
+        return new ScenarioWorld(fixed, true, nemesis, intervalNanos, latency, encodesMessages, restartsClocks, isGuided);
     }
 }

@@ -190,11 +190,16 @@ final class SimulatedCluster implements FaultTarget {
                 .filter(step -> step.at().toNanos() < script.timeLimitNanos())
                 .forEach(step -> scheduled.add(timeline.at(step.at().toNanos(), () -> inject(step.fault()))));
         Function<String, FaultType> types = name -> Faults.named(name).orElseThrow();
+        var kinds = world.nemesis().stream().map(types).toList();
         if (world.isFixed()) {
+            nemesis.healInOrderOf(kinds);
             nemesis.follow(script.faults(), types);
         } else {
             nemesis.staggerStarts();
-            nemesis.start(world.nemesis().stream().map(types).toList(), streams);
+            if (world.isGuided()) {
+                nemesis.guide(streams, node -> {});
+            }
+            nemesis.start(kinds, streams);
         }
     }
 

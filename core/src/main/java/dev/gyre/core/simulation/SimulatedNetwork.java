@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -42,12 +43,31 @@ public final class SimulatedNetwork {
     private final SortedMap<String, Double> slowness = new TreeMap<>();
     private final SortedMap<String, List<Runnable>> clogged = new TreeMap<>();
     private final SortedMap<String, NarrowPipe> narrowed = new TreeMap<>();
+    private final List<Interception> interceptions = new ArrayList<>();
     private Latency latency;
     private double loss;
     private double duplication;
     private double reordering;
     private long maxReorderingNanos;
     private long sent;
+
+    /**
+     * The effect of an interception on a message.
+     *
+     * @hidden
+     * @since 0.4.0
+     */
+    @Internal
+    public enum Fate {
+        /** It never arrives. */
+        LOST,
+        /** It arrives when the interception ends. */
+        HELD,
+        /** It arrives, and does so again when the interception ends. */
+        REPEATED
+    }
+
+    private record Interception(Fate fate, Predicate<Letter> selects, List<Runnable> deliveries) {}
 
     /** A participant that receives messages. */
     public interface Endpoint {
@@ -210,6 +230,9 @@ public final class SimulatedNetwork {
         boolean isOvertaken = isBreakable && reordering > 0 && random.nextDouble() < reordering;
         timeline.after(delayNanos(letter) + (isOvertaken ? random.nextLong(maxReorderingNanos + 1) : 0), () -> {
             requireUnchanged(letter, copy);
+            if (!interceptions.isEmpty() && !passesInterceptions(number, letter, copy)) {
+                return;
+            }
             var pipe = narrowed.isEmpty() ? null : narrowed.get(link(letter.src(), letter.dest()));
             if (pipe == null) {
                 deliver(number, letter, copy);
@@ -217,6 +240,21 @@ public final class SimulatedNetwork {
                 pipe.transmit(ENVELOPE_BYTES + copy.json().orElse("").length(), () -> deliver(number, letter, copy));
             }
         });
+    }
+
+    private boolean passesInterceptions(long number, Letter letter, Letter copy) {
+        for (var interception : interceptions) {
+            if (interception.selects.test(letter)) {
+                if (interception.fate == Fate.LOST) {
+                    observer.dropped(number, letter, "loss");
+                } else {
+                    var late = copy.copy();
+                    interception.deliveries.add(() -> deliver(number, letter, late));
+                }
+                return interception.fate == Fate.REPEATED;
+            }
+        }
+        return true;
     }
 
     /**
@@ -329,7 +367,7 @@ public final class SimulatedNetwork {
      */
     @Internal
     public boolean connects(String src, String dest) {
-        return !cutsByReceiver.getOrDefault(dest, UNCUT).containsKey(src) && !clogged.containsKey(link(src, dest));
+        return !cutsByReceiver.getOrDefault(dest, UNCUT).containsKey(src) && (clogged.isEmpty() || !clogged.containsKey(link(src, dest)));
     }
 
     /**
@@ -378,6 +416,30 @@ public final class SimulatedNetwork {
         if (held != null) {
             held.forEach(Runnable::run);
         }
+    }
+
+    /**
+     * Intercepts the selected messages as they arrive, including those that are already in flight.
+     *
+     * @hidden
+     * @since 0.4.0
+     */
+    @Internal
+    public void intercept(Fate fate, Predicate<Letter> selects) {
+        interceptions.add(new Interception(fate, selects, new ArrayList<>()));
+    }
+
+    /**
+     * Ends the interceptions with this fate, and immediately delivers the messages that they have kept.
+     *
+     * @hidden
+     * @since 0.4.0
+     */
+    @Internal
+    public void release(Fate fate) {
+        var ended = interceptions.stream().filter(it -> it.fate == fate).toList();
+        interceptions.removeIf(it -> it.fate == fate);
+        ended.forEach(interception -> interception.deliveries.forEach(Runnable::run));
     }
 
     /**

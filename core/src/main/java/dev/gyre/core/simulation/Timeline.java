@@ -19,7 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class Timeline {
     private final TimerHeap<Due> queue = new TimerHeap<>();
     private long nowNanos;
-    private long steps;
     private long stepsAtInstant;
     private int waiting;
     private Optional<String> runningNode = Optional.empty();
@@ -91,7 +90,6 @@ public final class Timeline {
             return false;
         }
         moveTo(next.deadline());
-        steps++;
         stepsAtInstant++;
         remove(next);
         next.action.run();
@@ -125,16 +123,11 @@ public final class Timeline {
     }
 
     /**
-     * Returns the number of actions that have run.
+     * Returns the number of actions that have run since the time last advanced.
      *
      * @since 0.4.0
      */
-    public long steps() {
-        return steps;
-    }
-
-    /** Returns the number of actions that have run since the time last advanced. */
-    long stepsAtInstant() {
+    public long stepsAtInstant() {
         return stepsAtInstant;
     }
 

@@ -10,4 +10,7 @@ interface OperationScheduler {
 
     /** Called when a worker is idle again. */
     void freed();
+
+    /** Soon starts an additional operation on a node, if it has an idle worker and the operations are not given. */
+    default void prompt(String node) {}
 }

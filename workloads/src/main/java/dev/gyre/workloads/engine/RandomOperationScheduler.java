@@ -1,5 +1,6 @@
 package dev.gyre.workloads.engine;
 
+import dev.gyre.core.harness.Draws;
 import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.workloads.engine.RunPlan.Load;
 import dev.gyre.workloads.spec.Generator;
@@ -15,6 +16,11 @@ import java.util.random.RandomGenerator;
  */
 final class RandomOperationScheduler<I> implements OperationScheduler {
     private static final double NANOS_PER_SECOND = 1e9;
+
+    /** A prompted request arrives after the fastest restart, and before most timeouts. */
+    private static final double PROMPT_MIN_NANOS = 1e5;
+
+    private static final double PROMPT_MAX_NANOS = 1e8;
 
     private final Agenda agenda;
     private final List<ClientWorker<I, ?>> workers;
@@ -67,6 +73,14 @@ final class RandomOperationScheduler<I> implements OperationScheduler {
             dueNanos = agenda.nowNanos();
             due();
         }
+    }
+
+    @Override
+    public void prompt(String node) {
+        agenda.after((long) Draws.logUniform(random, PROMPT_MIN_NANOS, PROMPT_MAX_NANOS), () -> workers.stream()
+                .filter(worker -> !stopped && !worker.isBusy() && worker.node().equals(node))
+                .findFirst()
+                .ifPresent(worker -> generator.next(worker.index()).ifPresent(worker::invoke)));
     }
 
     private void due() {

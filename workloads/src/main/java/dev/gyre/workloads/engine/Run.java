@@ -3,6 +3,7 @@ package dev.gyre.workloads.engine;
 import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.nemesis.FaultType;
 import dev.gyre.core.nemesis.Nemesis;
+import dev.gyre.core.search.Edition;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.workloads.operator.OperatorFaults;
@@ -216,14 +217,28 @@ public final class Run<I, O> {
         if (plan.conditions().isStandalone()) {
             nemesis.limitMajorityLoss(limit / MAJORITY_LOSS_DIVISOR);
         }
-        schedule.ifPresentOrElse(
-                given -> nemesis.follow(given.faults(), name -> forRun(OperatorFaults.named(name))),
-                () -> nemesis.start(
-                        plan.faults().faults().stream().map(this::forRun).toList(), plan.random()));
+        startFaults(operations);
         if (plan.faults().rescales()) {
             rescaler.start();
         }
         operations.start();
+    }
+
+    private void startFaults(OperationScheduler operations) {
+        var kinds = plan.faults().faults().stream().map(this::forRun).toList();
+        if (schedule.isPresent()) {
+            if (plan.conditions().edition() == Edition.CURRENT) {
+                nemesis.healInOrderOf(kinds);
+            }
+            nemesis.follow(schedule.get().faults(), name -> forRun(OperatorFaults.named(name)));
+            return;
+        }
+        switch (plan.faults().guidance()) {
+            case NONE -> {}
+            case FAULTS -> nemesis.guide(plan.random(), node -> {});
+            case FAULTS_AND_REQUESTS -> nemesis.guide(plan.random(), operations::prompt);
+        }
+        nemesis.start(kinds, plan.random());
     }
 
     private FaultType forRun(FaultType type) {

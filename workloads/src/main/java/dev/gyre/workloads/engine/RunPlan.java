@@ -86,6 +86,16 @@ public record RunPlan(
         }
     }
 
+    /** The events of a run that are aimed at unusual steps of the nodes. */
+    public enum Guidance {
+        /** Faults and requests follow their own rhythms. */
+        NONE,
+        /** Faults are aimed. */
+        FAULTS,
+        /** Faults are aimed, and their victims get additional requests. */
+        FAULTS_AND_REQUESTS
+    }
+
     /**
      * The faults of a run.
      *
@@ -94,13 +104,15 @@ public record RunPlan(
      * @param intervalNanos the mean time between two steps of a kind
      * @param requested the names of the faults that were asked for by name, and that must therefore occur
      * @param allowed the names of the faults among which those of this run were drawn
+     * @param guidance the events that are aimed
      */
     public record FaultPlan(
             List<FaultType> faults,
             boolean rescales,
             long intervalNanos,
             List<String> requested,
-            List<String> allowed) {
+            List<String> allowed,
+            Guidance guidance) {
         /** Creates a plan in which every fault is requested. */
         public FaultPlan(List<FaultType> faults, boolean rescales, long intervalNanos) {
             this(
@@ -108,7 +120,8 @@ public record RunPlan(
                     rescales,
                     intervalNanos,
                     faults.stream().map(FaultType::name).toList(),
-                    faults.stream().map(FaultType::name).toList());
+                    faults.stream().map(FaultType::name).toList(),
+                    Guidance.NONE);
         }
 
         /** Creates a plan without rescales. */

@@ -144,7 +144,8 @@ public record ScriptRunner(
                 script.rescales(),
                 plan.faults().intervalNanos(),
                 List.of(),
-                plan.faults().allowed());
+                plan.faults().allowed(),
+                plan.faults().guidance());
         var usual = options.clients();
         var clients = new Workloads.Clients(
                 script.workers(), usual.ratePerSecond(), usual.latencyMeanNanos(), usual.nodesStayUp());

@@ -84,6 +84,11 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
             world = world.withFixedLoad();
         }
         boolean isOdd = seed % 2 != 0;
+        var selection = cluster.faults.without(Rescaler.NAME);
+        boolean hasFreeRhythm = varies && checks.availability.isEmpty() && cluster.nemesisInterval.isEmpty();
+        if (edition == Edition.CURRENT && hasFreeRhythm && cluster.faults.mayBeGuided(isOdd)) {
+            world = world.orGuided(streams);
+        }
         var given = checks.conditions;
         var conditions = edition == Edition.RELEASE_0_2
                 ? new RunPlan.Conditions(given.initLimit(), Duration.ZERO, false, false, edition, false)
@@ -94,7 +99,6 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
                         world.encodesMessages(),
                         edition,
                         false);
-        var selection = cluster.faults.without(Rescaler.NAME);
         var faults =
                 faults(world, selection.draw(streams, world, isOdd || !varies, edition), selection.allowed(edition));
         return drawn(streams, world, faults, conditions);
@@ -122,7 +126,15 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
                 cluster.faults.named().stream()
                         .filter(name -> chosen.contains(name) || name.equals(Rescaler.NAME))
                         .toList(),
-                allowed);
+                allowed,
+                guidance(world));
+    }
+
+    private RunPlan.Guidance guidance(World world) {
+        if (!world.isGuided()) {
+            return RunPlan.Guidance.NONE;
+        }
+        return load.rate.isPresent() ? RunPlan.Guidance.FAULTS : RunPlan.Guidance.FAULTS_AND_REQUESTS;
     }
 
     private Drawn drawn(RandomStreams streams, World world, RunPlan.FaultPlan faults, RunPlan.Conditions conditions) {
