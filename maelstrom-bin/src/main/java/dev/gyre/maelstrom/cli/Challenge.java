@@ -12,9 +12,10 @@ import java.util.Optional;
  * @param id the number of the challenge, such as {@code 3d}
  * @param title a short description
  * @param node the example executable to run if the user specifies none
+ * @param template the node that {@code maelstrom new} writes, which passes the challenge
  * @param stages the test runs, all of which must pass
  */
-record Challenge(String id, String title, String node, List<Stage> stages) {
+record Challenge(String id, String title, String node, NodeTemplate template, List<Stage> stages) {
     private static final String BROADCAST_5 = "-w broadcast --node-count 5 --time-limit 20 --rate 10";
     private static final String BROADCAST_25 = "-w broadcast --node-count 25 --time-limit 20 --rate 100 --latency 100";
     private static final String KAFKA_2 = "-w kafka --node-count 2 --concurrency 2n --time-limit 20 --rate 1000";
@@ -27,48 +28,55 @@ record Challenge(String id, String title, String node, List<Stage> stages) {
 
     /** The supported challenges, in order. */
     static final List<Challenge> ALL = List.of(
-            new Challenge("1", "echo", "echo", runs("-w echo --node-count 1 --time-limit 10")),
+            new Challenge("1", "echo", "echo", NodeTemplate.ECHO, runs("-w echo --node-count 1 --time-limit 10")),
             new Challenge(
                     "2",
                     "unique ids",
                     "unique-ids",
+                    NodeTemplate.UNIQUE_IDS,
                     runs("-w unique-ids --time-limit 30 --rate 1000 --node-count 3 --availability total" + PARTITION)),
             new Challenge(
                     "3a",
                     "broadcast on one node",
                     "broadcast",
+                    NodeTemplate.BROADCAST,
                     runs("-w broadcast --node-count 1 --time-limit 20 --rate 10")),
-            new Challenge("3b", "broadcast on five nodes", "broadcast", runs(BROADCAST_5)),
-            new Challenge("3c", "broadcast under partitions", "broadcast", runs(BROADCAST_5 + PARTITION)),
-            new Challenge("3d", "broadcast with few messages and low latency", "broadcast", efficient(30, 400, 600)),
-            new Challenge("3e", "broadcast with fewer messages", "broadcast", efficient(20, 1_000, 2_000)),
+            new Challenge("3b", "broadcast on five nodes", "broadcast", NodeTemplate.BROADCAST, runs(BROADCAST_5)),
+            new Challenge("3c", "broadcast under partitions", "broadcast", NodeTemplate.BROADCAST, runs(BROADCAST_5 + PARTITION)),
+            new Challenge("3d", "broadcast with few messages and low latency", "broadcast", NodeTemplate.STAR_BROADCAST, efficient(30, 400, 600)),
+            new Challenge("3e", "broadcast with fewer messages", "broadcast", NodeTemplate.STAR_BROADCAST, efficient(20, 1_000, 2_000)),
             new Challenge(
                     "4",
                     "grow-only counter on seq-kv",
                     "g-counter",
+                    NodeTemplate.KV_COUNTER,
                     runs("-w g-counter --node-count 3 --rate 100 --time-limit 20" + PARTITION)),
             new Challenge(
                     "5a",
                     "logs on one node",
                     "kafka",
+                    NodeTemplate.OWNED_LOGS,
                     runs("-w kafka --node-count 1 --concurrency 2n --time-limit 20 --rate 1000")),
-            new Challenge("5b", "logs on two nodes", "kafka", runs(KAFKA_2)),
+            new Challenge("5b", "logs on two nodes", "kafka", NodeTemplate.OWNED_LOGS, runs(KAFKA_2)),
             new Challenge(
                     "5c",
                     "logs on two nodes with fewer than four messages per operation, the cost of a read"
                             + " and a cas on lin-kv; failed cas requests are not scored",
                     "kafka",
+                    NodeTemplate.OWNED_LOGS,
                     List.of(new Stage("run", words(KAFKA_2), List.of(messages(LIN_KV_MESSAGES))))),
             new Challenge(
                     "6a",
                     "transactions on one node",
                     "txn-rw-register",
+                    NodeTemplate.AVAILABLE_REGISTERS,
                     runs("-w txn-rw-register --node-count 1 --time-limit 20 --rate 1000 --concurrency 2n"
                             + " --consistency-models read-uncommitted --availability total")),
             new Challenge(
                     "6b",
                     "read-uncommitted transactions on two nodes, without and with partitions",
                     "txn-rw-register",
+                    NodeTemplate.AVAILABLE_REGISTERS,
                     runs(
                             TXN_2 + " --consistency-models read-uncommitted",
                             TXN_2 + " --consistency-models read-uncommitted --availability total" + PARTITION)),
@@ -76,13 +84,14 @@ record Challenge(String id, String title, String node, List<Stage> stages) {
                     "6c",
                     "read-committed transactions on two nodes, under partitions",
                     "txn-rw-register",
+                    NodeTemplate.AVAILABLE_REGISTERS,
                     runs(TXN_2 + " --consistency-models read-committed --availability total" + PARTITION)));
 
     /**
      * One test run of a challenge.
      *
      * @param name distinguishes it from the other runs of the challenge
-     * @param arguments the arguments of {@code maelstrom test}, without {@code --bin}
+     * @param arguments the arguments of {@code maelstrom test}, without those that select the node
      * @param marks the targets to meet in addition to a valid verdict
      */
     record Stage(String name, List<String> arguments, List<Mark> marks) {}
@@ -103,6 +112,12 @@ record Challenge(String id, String title, String node, List<Stage> stages) {
             }
             return value instanceof Number number ? Optional.of(number.doubleValue()) : Optional.empty();
         }
+    }
+
+    /** Returns the workload, which all stages share. */
+    String workload() {
+        var arguments = stages.getFirst().arguments();
+        return arguments.get(arguments.indexOf("-w") + 1);
     }
 
     static Optional<Challenge> of(String id) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -22,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Exit codes: 0 passed; 1 failed; 2 unknown; 254 invalid arguments; 255 internal error.",
             "",
-            "Example: maelstrom challenge 3d"
+            "Example: maelstrom challenge 3d --service app.BroadcastNode --class-path target/classes"
         })
 final class ChallengeCommand extends Subcommand {
     /** The property in which the launcher passes the folder of the executables. */
@@ -39,6 +40,9 @@ final class ChallengeCommand extends Subcommand {
             description = "The node executable. Default: the example node for the challenge.")
     private @Nullable Path bin;
 
+    @Mixin
+    private final UserNodeClassFlags service = new UserNodeClassFlags();
+
     @Option(names = "--seed", paramLabel = "NUMBER", description = "The seed, as for maelstrom test. Default: random.")
     private @Nullable Long seed;
 
@@ -49,6 +53,7 @@ final class ChallengeCommand extends Subcommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        service.checkAgainst(bin != null);
         var validity = Validity.VALID;
         for (var challenge : challenges()) {
             validity = validity.and(run(challenge));
@@ -72,7 +77,7 @@ final class ChallengeCommand extends Subcommand {
         var score = new ScoreTable();
         for (var stage : challenge.stages()) {
             var arguments = new ArrayList<>(stage.arguments());
-            arguments.addAll(List.of("--bin", binary(challenge).toString()));
+            arguments.addAll(nodeFlags(challenge));
             var test = new TestCommand(console, store, binaryArguments);
             new CommandLine(test).parseArgs(arguments.toArray(String[]::new));
             test.check();
@@ -96,13 +101,17 @@ final class ChallengeCommand extends Subcommand {
         return score.validity();
     }
 
+    private List<String> nodeFlags(Challenge challenge) {
+        return service.isGiven() ? service.arguments() : List.of("--bin", binary(challenge).toString());
+    }
+
     private Path binary(Challenge challenge) {
         if (bin != null) {
             return bin;
         }
         String home = System.getProperty(HOME);
         if (home == null) {
-            throw new UsageError("--bin is missing; specify the node executable, or use the launcher"
+            throw new UsageError("--bin is missing; specify the node executable or a --service, or use the launcher"
                     + " maelstrom-bin/maelstrom, which finds the example nodes");
         }
         return Path.of(home, challenge.node());

@@ -1,16 +1,16 @@
 package dev.gyre.maelstrom.cli;
 
-import dev.gyre.workloads.spec.Workloads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code maelstrom new}: writes a Maven project with a node for a workload. */
+/** {@code maelstrom new}: writes a Maven project with a node for a workload or a challenge. */
 @Command(
         name = "new",
         description = "Writes a Maven project with a node that passes a workload, a simulation test, and a script"
@@ -29,10 +29,16 @@ final class NewCommand extends Subcommand {
     @Option(
             names = {"-w", "--workload"},
             paramLabel = "WORKLOAD",
-            defaultValue = "echo",
             completionCandidates = TestFlags.WorkloadNames.class,
-            description = "The workload that the node serves: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
-    private String workload = "";
+            description = "The workload that the node serves: ${COMPLETION-CANDIDATES}. Default: echo.")
+    private @Nullable String workload;
+
+    @Option(
+            names = "--challenge",
+            paramLabel = "ID",
+            description = "The Fly.io challenge that the node passes, instead of a workload: 1, 2, 3a to 3e, 4, 5a to"
+                    + " 5c, or 6a to 6c.")
+    private @Nullable String challenge;
 
     NewCommand(Console console, Path store) {
         super(console, store);
@@ -40,16 +46,15 @@ final class NewCommand extends Subcommand {
 
     @Override
     public Integer call() {
-        var template = NodeTemplate.of(workload)
-                .orElseThrow(() -> FlagParsers.unknown("workload", workload, Workloads.names()));
-        var project = new NewProject(name(), workload, template);
+        var project = project();
         try {
             checkUnused();
             project.writeTo(folder);
         } catch (IOException e) {
             throw new UsageError("cannot write the project to " + folder + ": " + e + "; choose another folder");
         }
-        console.print("Created " + folder + " with a node for " + workload + ": " + template.summary() + ".");
+        console.print("Created " + folder + " with a node for " + project.workload() + ": "
+                + project.template().summary() + ".");
         console.print("  " + project.nodeFile());
         console.print("  " + project.testFile());
         console.print("");
@@ -62,7 +67,18 @@ final class NewCommand extends Subcommand {
         console.print("  mvn test");
         console.print("  " + project.testCommand());
         console.print("  " + project.simulateCommand());
+        project.challengeCommand().ifPresent(command -> console.print("  " + command));
         return 0;
+    }
+
+    private NewProject project() {
+        if (challenge == null) {
+            return NewProject.forWorkload(name(), workload == null ? "echo" : workload);
+        }
+        if (workload != null) {
+            throw new UsageError("--workload and --challenge both select the node to write; specify only one of them");
+        }
+        return NewProject.forChallenge(name(), challenge);
     }
 
     private String name() {

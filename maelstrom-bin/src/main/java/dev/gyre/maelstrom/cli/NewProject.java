@@ -1,21 +1,37 @@
 package dev.gyre.maelstrom.cli;
 
+import dev.gyre.workloads.spec.Workloads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.SequencedMap;
 
 /**
  * The files of a Maven project with a node, its simulation test and a launcher.
  *
  * @param name the Maven artifact id
+ * @param challenge the id of the challenge that the project is for
  */
-record NewProject(String name, String workload, NodeTemplate template) {
+record NewProject(String name, String workload, NodeTemplate template, Optional<String> challenge) {
     private static final String LAUNCHER = "run";
     private static final String PACKAGE = "app";
+
+    /** Returns the project for a workload, or throws a {@link UsageError} if there is no such workload. */
+    static NewProject forWorkload(String name, String workload) {
+        var template = NodeTemplate.of(workload)
+                .orElseThrow(() -> FlagParsers.unknown("workload", workload, Workloads.names()));
+        return new NewProject(name, workload, template, Optional.empty());
+    }
+
+    /** Returns the project for a challenge, or throws a {@link UsageError} if there is no such challenge. */
+    static NewProject forChallenge(String name, String id) {
+        var challenge = Challenge.of(id).orElseThrow(() -> FlagParsers.unknown("challenge", id, Challenge.ids()));
+        return new NewProject(name, challenge.workload(), challenge.template(), Optional.of(id));
+    }
 
     /** Returns the path of the node's source, relative to the project. */
     String nodeFile() {
@@ -29,14 +45,19 @@ record NewProject(String name, String workload, NodeTemplate template) {
 
     /** Returns the command that tests the node as processes. Maelstrom's {@code lin-kv} needs two workers per node. */
     String testCommand() {
-        return "maelstrom test -w " + workload + " --bin ./" + LAUNCHER
+        return "maelstrom test " + template.workloadFlags(workload) + " --bin ./" + LAUNCHER
                 + " --node-count 3 --concurrency 2n --time-limit 10 --rate 20 --nemesis partition";
     }
 
     /** Returns the command that simulates the node. */
     String simulateCommand() {
-        return "maelstrom simulate -w " + workload + " --service " + mainClass()
+        return "maelstrom simulate " + template.workloadFlags(workload) + " --service " + mainClass()
                 + " --class-path 'target/classes:target/lib/*' --nemesis " + template.toleratedFaults();
+    }
+
+    /** Returns the command that scores the node, if the project is for a challenge. */
+    Optional<String> challengeCommand() {
+        return challenge.map(id -> "maelstrom challenge " + id + " --bin ./" + LAUNCHER);
     }
 
     private String mainClass() {
@@ -67,6 +88,7 @@ record NewProject(String name, String workload, NodeTemplate template) {
     }
 
     private String filledIn(String file) throws IOException {
+        var scoring = challengeCommand().map(command -> "\nRun and score the challenge:\n\n    " + command + "\n");
         return resource("/project/" + file)
                 .replace("@NAME@", name)
                 .replace("@VERSION@", Version.read())
@@ -75,7 +97,8 @@ record NewProject(String name, String workload, NodeTemplate template) {
                 .replace("@CLASS@", mainClass())
                 .replace("@SUMMARY@", template.summary())
                 .replace("@TEST@", testCommand())
-                .replace("@SIMULATE@", simulateCommand());
+                .replace("@SIMULATE@", simulateCommand())
+                .replace("@CHALLENGE@", scoring.orElse(""));
     }
 
     private String source(String className) throws IOException {

@@ -6,7 +6,8 @@ import java.util.Optional;
 
 /**
  * The nodes that {@code maelstrom new} can write. Their sources are in {@code src/test/java/dev/gyre/templates}, which
- * the build compiles and tests, and also packs as resources.
+ * the build compiles and tests, and also packs as resources. Those that list no workload are selected by a
+ * {@link Challenge}.
  */
 // The list is unmodifiable, but Error Prone cannot see that from its type.
 @SuppressWarnings("ImmutableEnumChecker")
@@ -27,7 +28,12 @@ enum NodeTemplate {
             "WindowsNode",
             State.ON_RAFT,
             "it replicates totals with Raft, in windows that are closed by reads and not by a clock",
-            "windowed-totals");
+            "windowed-totals"),
+    STAR_BROADCAST("starbroadcast", "BroadcastNode", State.IN_MEMORY, "it spreads batches of elements through a hub"),
+    KV_COUNTER("kvcounter", "CounterNode", State.NONE, "it stores a counter in seq-kv"),
+    OWNED_LOGS("ownedlogs", "LogNode", State.IN_MEMORY, "it keeps all logs on the first node"),
+    AVAILABLE_REGISTERS(
+            "availabletxn", "TxnNode", State.IN_MEMORY, "it commits transactions locally and replicates them later");
 
     /** Where a node keeps its state. */
     private enum State {
@@ -80,6 +86,11 @@ enum NodeTemplate {
     /** Returns the artifact that the node needs. */
     String library() {
         return state == State.ON_RAFT ? "gyre-raft" : "gyre-core";
+    }
+
+    /** Returns the flags that select a workload, with the guarantee that the node gives. */
+    String workloadFlags(String workload) {
+        return "-w " + workload + (this == AVAILABLE_REGISTERS ? " --consistency-models read-committed" : "");
     }
 
     /** Returns a value of {@code --nemesis} with the faults that the node tolerates. */

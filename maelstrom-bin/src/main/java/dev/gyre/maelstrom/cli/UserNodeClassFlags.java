@@ -40,6 +40,13 @@ final class UserNodeClassFlags {
         return String.valueOf(service);
     }
 
+    /** Returns the arguments that select the same service in another command. */
+    List<String> arguments() {
+        var arguments = new ArrayList<>(List.of("--service", name()));
+        classPath.forEach(path -> arguments.addAll(List.of(CLASS_PATH, path)));
+        return arguments;
+    }
+
     /**
      * Returns the class path, with its wildcards expanded.
      *

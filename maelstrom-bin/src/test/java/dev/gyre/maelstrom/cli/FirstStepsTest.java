@@ -17,7 +17,9 @@ import dev.gyre.raft.replicated.StateMachine;
 import dev.gyre.templates.linkv.KvNode;
 import dev.gyre.templates.linkv.KvNode.Msg;
 import dev.gyre.testsupport.Checkout;
+import dev.gyre.testsupport.Effort;
 import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import dev.gyre.workloads.engine.RunObserver;
 import dev.gyre.workloads.result.Results;
@@ -28,6 +30,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -53,6 +56,30 @@ class FirstStepsTest {
     @Sweep
     void newProjectPassesItsTestCommand(String workload) throws ClassNotFoundException {
         assertPasses(testCommand(workload), templateNode(workload));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"3d", "4", "5c", "6c"})
+    @Sweep
+    void projectForAChallengePassesItsTestCommand(String id) throws ClassNotFoundException {
+        var project = NewProject.forChallenge("my-node", id);
+        assertPasses(project.testCommand(), node(project.template()));
+    }
+
+    /** Only the release check keeps the rates of 1,000 operations per second. Challenges share their equal runs. */
+    @Test
+    @Slow
+    void everyChallengeIsPassedByItsTemplate() throws ClassNotFoundException {
+        var runs = new HashMap<String, Results>();
+        for (var challenge : Challenge.ALL) {
+            var node = node(challenge.template());
+            var score = new ScoreTable();
+            for (var stage : challenge.stages()) {
+                var flags = String.join(" ", stage.arguments()).replace("--rate 1000", "--rate " + Effort.scale(100, 1000));
+                score.add(stage, runs.computeIfAbsent(flags + " --bin " + challenge.template(), it -> run(it, node, 1)));
+            }
+            assertThat(score.validity()).as("%s%n%s", challenge.id(), score).isEqualTo(Validity.VALID);
+        }
     }
 
     @Test
@@ -120,12 +147,14 @@ class FirstStepsTest {
                 .settings(new UserNodeClassFlags(), List.of(), seed, new NodeConnectionMode.OnStreams());
         var workload = Workloads.create(settings.workload(), settings.options()).orElseThrow();
         var run = Simulator.run(settings.plan(), workload, node, new RunObserver() {});
-        assertThat(run.schedule().faults()).isNotEmpty();
+        if (command.contains("--nemesis")) {
+            assertThat(run.schedule().faults()).isNotEmpty();
+        }
         return Results.of(run.result(), settings.availability());
     }
 
     private static String testCommand(String workload) {
-        return new NewProject("my-node", workload, NodeTemplate.of(workload).orElseThrow()).testCommand();
+        return NewProject.forWorkload("my-node", workload).testCommand();
     }
 
     private static String commandWithFaults(String guide) throws IOException {
@@ -138,7 +167,10 @@ class FirstStepsTest {
     }
 
     private static Program<?, ?> templateNode(String workload) throws ClassNotFoundException {
-        var template = NodeTemplate.of(workload).orElseThrow();
+        return node(NodeTemplate.of(workload).orElseThrow());
+    }
+
+    private static Program<?, ?> node(NodeTemplate template) throws ClassNotFoundException {
         return UserService.load(
                 template.packageName() + "." + template.className(), FirstStepsTest.class.getClassLoader(), List.of());
     }

@@ -27,8 +27,8 @@ class NewCommandTest extends CommandLineTest {
     @Slow
     void everyWorkloadHasANodeThatPassesIt(String workload) {
         assertThat(command("new FOLDER/my-node -w " + workload)).as(err()).isZero();
-        var template = NodeTemplate.of(workload).orElseThrow();
-        var project = new NewProject("my-node", workload, template);
+        var project = NewProject.forWorkload("my-node", workload);
+        var template = project.template();
         for (var file : new String[] {project.nodeFile(), project.testFile()}) {
             assertThat(folder().resolve("my-node").resolve(file))
                     .content()
@@ -43,6 +43,18 @@ class NewCommandTest extends CommandLineTest {
                 + template.className() + " --node-count 3 --time-limit 10 --rate 30 --nemesis-interval 2 --nemesis "
                 + template.toleratedFaults() + " --seeds " + Effort.scale(2, 20));
         assertThat(code).as(out() + err()).isZero();
+    }
+
+    @Test
+    void challengeSelectsItsNodeAndNamesItsCommand() {
+        assertThat(command("new FOLDER/my-node --challenge 6b")).as(err()).isZero();
+
+        var scoring = "maelstrom challenge 6b --bin ./run";
+        assertThat(out()).contains(scoring, "simulate -w txn-rw-register --consistency-models read-committed");
+        assertThat(folder().resolve("my-node/README.md")).content().contains(scoring);
+        assertThat(folder().resolve("my-node/src/main/java/app/TxnNode.java"))
+                .content()
+                .doesNotContain("dev.gyre.raft");
     }
 
     @Test
@@ -92,6 +104,8 @@ class NewCommandTest extends CommandLineTest {
             FOLDER/.hidden            | start with a letter or a digit
             FOLDER/a:b/node           | contains ':'
             FOLDER/node -w brodcast   | unknown workload "brodcast"
+            FOLDER/n --challenge 7    | unknown challenge "7"
+            FOLDER/n --challenge 1 -w echo | --workload and --challenge
             FOLDER/used               | already exists and is not empty
             FOLDER/used/notes         | already exists and is not a folder
             FOLDER/used/notes/node    | cannot write the project to

@@ -8,6 +8,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.host.Node;
+import dev.gyre.core.simulation.Invariants;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -16,8 +17,8 @@ import java.util.TreeMap;
  * A replica of a counter. Each node sums the deltas that it has received itself, and gossips the latest sum that it
  * knows of every node. The value of the counter is the total of these sums.
  *
- * <p>The state is kept in memory, so the node tolerates network faults and pauses, but not crashes. To survive those, it
- * would have to write to {@link NodeContext#storage} before it replies.
+ * <p>The state is kept in memory, so the node tolerates network faults and pauses, but not crashes. To survive those,
+ * it would have to append to a {@link dev.gyre.core.storage.DurableLog} before it replies.
  */
 public final class CounterNode implements Service<CounterNode.Msg, CounterNode.Tick> {
     /** The messages. On the wire, the type of a message is the name of its record in snake case. */
@@ -78,6 +79,15 @@ public final class CounterNode implements Service<CounterNode.Msg, CounterNode.T
             case Msg.Gossip(var theirs) -> theirs.forEach((node, share) -> shares.merge(node, share, Share::later));
             default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
         }
+    }
+
+    /** Simulations check these after every step, and so report a bug before a client can see it. */
+    static Invariants<CounterNode> invariants() {
+        return Invariants.of(CounterNode.class).neverDecreases("the number of known adds", CounterNode::knownAdds);
+    }
+
+    private long knownAdds() {
+        return shares.values().stream().mapToLong(Share::adds).sum();
     }
 
     public static void main(String[] args) {

@@ -1,50 +1,18 @@
 package dev.gyre.templates.counter;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
-
-import dev.gyre.core.Outcome;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.junit.SimulationTest;
-import dev.gyre.templates.counter.CounterNode.Msg;
+import dev.gyre.workloads.Workload;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicLong;
 
 class CounterNodeTest {
-    private static final Duration TIMEOUT = Duration.ofSeconds(1);
-
-    /** Runs three nodes in virtual time, with other faults for each seed. More seeds find rarer bugs. */
+    /** Each seed has another cluster, load and set of faults. More seeds and longer chaos find rarer bugs. */
     @SimulationTest(seeds = 10)
     void everyAcknowledgedAddCountsOnce(Simulation<?, ?> simulation) {
         simulation
-                .running(Msg.class, CounterNode::new)
-                .thorough()
-                .faults(FaultKind.WITHOUT_CRASHES)
-                .test(run -> {
-                    var client = run.client();
-                    var attempted = new AtomicLong();
-                    var acknowledged = new AtomicLong();
-                    run.every(Duration.ofMillis(500), () -> {
-                        attempted.incrementAndGet();
-                        client.call(run.anyNode(), new Msg.Add(1), TIMEOUT).whenDone(outcome -> {
-                            if (outcome instanceof Outcome.Ok) {
-                                acknowledged.incrementAndGet();
-                            }
-                        });
-                    });
-                    run.whenSettled(() -> run.nodeIds().forEach(node -> {
-                        var reply = client.call(node, new Msg.Read(), TIMEOUT);
-                        run.check(() -> {
-                            // An add without a reply may or may not have taken effect.
-                            long total = ((Msg.ReadOk) reply.outcome().orThrow()).value();
-                            assertTrue(
-                                    acknowledged.get() <= total && total <= attempted.get(),
-                                    node + " counts " + total + " adds, but " + acknowledged + " of " + attempted
-                                            + " were acknowledged");
-                        });
-                    }));
-                    run.requireService(node -> client.call(node, new Msg.Add(1), TIMEOUT));
-                    run.check(() -> run.sometimes("an add is acknowledged", acknowledged.get() > 0));
-                });
+                .running(CounterNode.Msg.class, CounterNode::new)
+                .nemesis("without-crashes")
+                .chaos(Duration.ofSeconds(5))
+                .test(Workload.named("pn-counter"));
     }
 }

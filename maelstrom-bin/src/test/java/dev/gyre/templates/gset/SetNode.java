@@ -17,8 +17,8 @@ import java.util.TreeSet;
  * A replica of a grow-only set. Five times a second it sends all its elements to all other nodes, so a lost
  * message is repaired by the next one.
  *
- * <p>The state is kept in memory, so the node tolerates network faults and pauses, but not crashes. To survive those, it
- * would have to write to {@link NodeContext#storage} before it replies.
+ * <p>The state is kept in memory, so the node tolerates network faults and pauses, but not crashes. To survive those,
+ * it would have to append to a {@link dev.gyre.core.storage.DurableLog} before it replies.
  */
 public final class SetNode implements Service<SetNode.Msg, SetNode.Tick> {
     /** The messages. On the wire, the type of a message is the name of its record in snake case. */

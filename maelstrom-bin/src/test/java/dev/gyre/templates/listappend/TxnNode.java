@@ -1,13 +1,10 @@
 package dev.gyre.templates.listappend;
 
-import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.host.Node;
+import dev.gyre.core.kv.ListOp;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.replicated.Command;
 import dev.gyre.raft.replicated.ReplicatedNode;
@@ -27,33 +24,17 @@ import java.util.TreeMap;
 public final class TxnNode extends ReplicatedNode<TxnNode.Msg, TxnNode.Lists> {
     /** The messages. On the wire, the type of a message is the name of its record in snake case. */
     public sealed interface Msg {
-        record Txn(List<Op> txn) implements Msg {}
+        record Txn(List<ListOp> txn) implements Msg {}
 
         /** The operations of a committed transaction, with the results of its reads filled in. */
-        record TxnOk(List<Op> txn) implements Msg {}
+        record TxnOk(List<ListOp> txn) implements Msg {}
     }
-
-    /** The kinds of operations. */
-    public enum Kind {
-        @JsonProperty("r")
-        READ,
-        @JsonProperty("append")
-        APPEND
-    }
-
-    /**
-     * An operation; on the wire an array such as {@code ["append", 3, 7]}.
-     *
-     * @param value the element to append, or the list that was read
-     */
-    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
-    public record Op(Kind kind, long key, JsonNode value) {}
 
     /** The state machine: the list of each key. It must be deterministic, because every replica runs it. */
-    public record Lists(SortedMap<Long, List<JsonNode>> lists) implements StateMachine<Msg> {
+    public record Lists(SortedMap<Long, List<Long>> lists) implements StateMachine<Msg> {
         @Override
         public boolean isRead(Msg request) {
-            return request instanceof Msg.Txn(var ops) && ops.stream().allMatch(op -> op.kind() == Kind.READ);
+            return request instanceof Msg.Txn(var ops) && ops.stream().allMatch(op -> op instanceof ListOp.Read);
         }
 
         @Override
@@ -65,13 +46,14 @@ public final class TxnNode extends ReplicatedNode<TxnNode.Msg, TxnNode.Lists> {
             };
         }
 
-        private Op run(Op op) {
-            if (op.kind() == Kind.READ) {
-                var list = JsonNodeFactory.instance.arrayNode().addAll(lists.getOrDefault(op.key(), List.of()));
-                return new Op(Kind.READ, op.key(), list);
-            }
-            lists.computeIfAbsent(op.key(), absent -> new ArrayList<>()).add(op.value());
-            return op;
+        private ListOp run(ListOp op) {
+            return switch (op) {
+                case ListOp.Read read -> new ListOp.Read(read.key(), lists.getOrDefault(read.key(), List.of()));
+                case ListOp.Append(long key, long element) -> {
+                    lists.computeIfAbsent(key, absent -> new ArrayList<>()).add(element);
+                    yield op;
+                }
+            };
         }
     }
 

@@ -1,13 +1,10 @@
 package dev.gyre.templates.rwregister;
 
-import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.host.Node;
+import dev.gyre.core.kv.RegisterOp;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.replicated.Command;
 import dev.gyre.raft.replicated.ReplicatedNode;
@@ -26,33 +23,17 @@ import java.util.TreeMap;
 public final class TxnNode extends ReplicatedNode<TxnNode.Msg, TxnNode.Registers> {
     /** The messages. On the wire, the type of a message is the name of its record in snake case. */
     public sealed interface Msg {
-        record Txn(List<Op> txn) implements Msg {}
+        record Txn(List<RegisterOp> txn) implements Msg {}
 
         /** The operations of a committed transaction, with the results of its reads filled in. */
-        record TxnOk(List<Op> txn) implements Msg {}
+        record TxnOk(List<RegisterOp> txn) implements Msg {}
     }
-
-    /** The kinds of operations. */
-    public enum Kind {
-        @JsonProperty("r")
-        READ,
-        @JsonProperty("w")
-        WRITE
-    }
-
-    /**
-     * An operation; on the wire an array such as {@code ["w", 3, 7]}.
-     *
-     * @param value the value to write, or the value that was read; JSON's null if there is none
-     */
-    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
-    public record Op(Kind kind, long key, JsonNode value) {}
 
     /** The state machine: the value of each key. It must be deterministic, because every replica runs it. */
-    public record Registers(SortedMap<Long, JsonNode> values) implements StateMachine<Msg> {
+    public record Registers(SortedMap<Long, Long> values) implements StateMachine<Msg> {
         @Override
         public boolean isRead(Msg request) {
-            return request instanceof Msg.Txn(var ops) && ops.stream().allMatch(op -> op.kind() == Kind.READ);
+            return request instanceof Msg.Txn(var ops) && ops.stream().allMatch(op -> op instanceof RegisterOp.Read);
         }
 
         @Override
@@ -64,12 +45,14 @@ public final class TxnNode extends ReplicatedNode<TxnNode.Msg, TxnNode.Registers
             };
         }
 
-        private Op run(Op op) {
-            if (op.kind() == Kind.READ) {
-                return new Op(Kind.READ, op.key(), values.getOrDefault(op.key(), NullNode.getInstance()));
-            }
-            values.put(op.key(), op.value());
-            return op;
+        private RegisterOp run(RegisterOp op) {
+            return switch (op) {
+                case RegisterOp.Read read -> new RegisterOp.Read(read.key(), values.get(read.key()));
+                case RegisterOp.Write(long key, long value) -> {
+                    values.put(key, value);
+                    yield op;
+                }
+            };
         }
     }
 
