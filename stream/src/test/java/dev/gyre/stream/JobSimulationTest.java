@@ -75,13 +75,13 @@ class JobSimulationTest {
     @Sweep(weight = Sweep.DEEP)
     @Slow
     void outputIsExactUnderTheNemesis() {
-        Seeds.of(2, 20).forEachInParallel(seed -> JobRun.checkUnderNemesis(JobRun.Kind.IN_PIECES, seed));
+        Seeds.of(1, 20).forEachInParallel(seed -> JobRun.checkUnderNemesis(JobRun.Kind.IN_PIECES, seed));
     }
 
     @Test
     @Sweep(weight = Sweep.DEEP)
     @Slow
     void outputIsExactWithSnapshotsThroughRaftUnderTheNemesis() {
-        Seeds.of(1, 20).forEachInParallel(seed -> JobRun.checkUnderNemesis(JobRun.Kind.IN_PIECES.onRaft(), seed));
+        Seeds.of(1, 20).forEachInParallel(seed -> JobRun.checkUnderNemesis(JobRun.Kind.LINKED.onRaft(), seed));
     }
 }

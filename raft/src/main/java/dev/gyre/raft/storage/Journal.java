@@ -86,9 +86,9 @@ public final class Journal {
         this(files, isWanted, startTurn, random, VOLUME_BYTES);
     }
 
-    Journal(Storage files, BooleanSupplier isWanted, Runnable startTurn, LongSupplier random, int volumeBytes) {
+    Journal(Storage folder, BooleanSupplier isWanted, Runnable startTurn, LongSupplier random, int volumeBytes) {
         this.random = random;
-        this.files = files;
+        this.files = new FailStopFolder(folder);
         this.isWanted = isWanted;
         this.startTurn = startTurn;
         this.volumes = new JournalVolumes(files, volumeBytes);

@@ -1,8 +1,16 @@
 package dev.gyre.raft.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.mock;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.MemoryStorage;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
+import dev.gyre.core.Storage;
 import dev.gyre.raft.core.Entry;
 import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.PersistedState;
@@ -84,6 +92,23 @@ class JournalTest {
         }
 
         assertThat(stateOf(open(journal()).getFirst()).entries()).hasSize(1);
+    }
+
+    @Test
+    void journalIsKeptIfALogsSyncOfTheFolderFailsDuringRecovery() {
+        var journal = journal();
+        append(open(journal), 1);
+        journal.endTurn();
+        var ofRecovery = new Promise<Storage.Synced>();
+        var ofLog = new Promise<Storage.Synced>();
+        var folder = mock(Storage.class, delegatesTo(disk));
+        doReturn(ofRecovery, ofLog).when(folder).sync();
+        Journal.unused(folder).of("g0").sync();
+
+        ofLog.complete(new Outcome.Unknown<>(new RpcError(ErrorCode.CRASH, "names may be lost")));
+        ofRecovery.complete(new Outcome.Ok<>(new Storage.Synced()));
+
+        assertThat(JournalVolume.list(disk)).isNotEmpty();
     }
 
     @Test
