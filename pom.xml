@@ -369,7 +369,7 @@
               <quiet>true</quiet>
               <!-- The plugin would include the packages that are exported only to Gyre's own modules. -->
               <excludePackageNames>
-                dev.gyre.core.nemesis, dev.gyre.core.search,
+                dev.gyre.core.checker.internal, dev.gyre.core.nemesis, dev.gyre.core.search,
                 dev.gyre.workloads.edn, dev.gyre.workloads.engine, dev.gyre.workloads.journal,
                 dev.gyre.workloads.json, dev.gyre.workloads.operator, dev.gyre.workloads.result,
                 dev.gyre.workloads.shrink, dev.gyre.workloads.simulate, dev.gyre.workloads.spec,
@@ -722,6 +722,7 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
+              <gyre.futuresSeconds>0</gyre.futuresSeconds>
               <gyre.effort>${gyre.effort}</gyre.effort>
             </systemPropertyVariables>
             <environmentVariables>

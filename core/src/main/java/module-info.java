@@ -34,6 +34,8 @@ module dev.gyre.core {
     exports dev.gyre.core.security;
     exports dev.gyre.core.simulation;
     exports dev.gyre.core.storage;
+    exports dev.gyre.core.checker.internal to
+            dev.gyre.workloads;
     exports dev.gyre.core.codec to
             dev.gyre.formats,
             dev.gyre.net,

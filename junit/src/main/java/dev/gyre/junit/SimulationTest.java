@@ -20,8 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * void totalIsTheSumOfAllAdds(Simulation<?, ?> simulation) {
  *     simulation
  *             .running(Counter.Msg.class, Counter::new)
- *             .thorough()
- *             .faults(FaultKind.WITHOUT_CRASHES)
+ *             .nemesis("without-crashes")
  *             .test(run -> {
  *                 var client = run.client();
  *                 var sum = new AtomicLong();

@@ -8,8 +8,7 @@
  * void totalIsTheSumOfAllAdds(Simulation<?, ?> simulation) {
  *     simulation
  *             .running(Counter.Msg.class, Counter::new)
- *             .thorough()
- *             .faults(FaultKind.WITHOUT_CRASHES)
+ *             .nemesis("without-crashes")
  *             .test(run -> {
  *                 // …
  *             });

@@ -2,7 +2,6 @@ package dev.gyre.junit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,8 +16,7 @@ class CounterSimulationTest {
     void totalIsTheSumOfAllAdds(Simulation<?, ?> simulation) {
         simulation
                 .running(Counter.Msg.class, Counter::new)
-                .thorough()
-                .faults(FaultKind.WITHOUT_CRASHES)
+                .nemesis("without-crashes")
                 .test(run -> {
                     var client = run.client();
                     var sum = new AtomicLong();

@@ -63,7 +63,7 @@ record CounterErrorExplanation(String anomaly, List<Operation<CounterInput, Coun
             return delta;
         }
         throw new IllegalArgumentException(
-                "operation " + add.index() + " is not an add" + add.process() + " is no add");
+                "operation " + add.index() + " is not an add");
     }
 
     private static CounterErrorExplanation named(

@@ -3,7 +3,6 @@ package dev.gyre.examples.gset;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
-import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.examples.gset.GSetNode.Msg;
 import dev.gyre.testsupport.Slow;
@@ -20,8 +19,7 @@ final class GSetSimulationTest {
     void nothingAcknowledgedIsLost() {
         Simulation.of(Msg.class, GSetNode::new)
                 .nodes(5)
-                .thorough()
-                .faults(FaultKind.WITHOUT_CRASHES)
+                .nemesis("without-crashes")
                 .sweep(1, 50, run -> {
                     var client = run.client();
                     var acknowledged = new TreeSet<Long>();

@@ -2,6 +2,7 @@ package dev.gyre.workloads.result;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.checker.internal.References;
 import dev.gyre.core.history.Operation;
 import dev.gyre.workloads.engine.RunFailure;
 import dev.gyre.workloads.engine.RunResult;
@@ -36,23 +37,19 @@ final class FailureContext {
     /** A number, or a name that ends with one, such as {@code n1}. */
     private static final Pattern NUMBERED = Pattern.compile("(?<!\\p{L})\\p{L}*+\\d+");
 
-    private static final Pattern PROCESS = Pattern.compile("\\bprocess (\\d{1,9})\\b");
-
-    /** Checkers name operations as {@code operation 7}, and transactions as {@code T7}. */
-    private static final Pattern NAMED = Pattern.compile("\\b(?:operation |T)(\\d{1,9})\\b");
 
     private FailureContext() {}
 
     /** Returns the indexes of the operations that a verdict names. */
     static SortedSet<Integer> namedOperations(String verdict) {
         var named = new TreeSet<Integer>();
-        NAMED.matcher(verdict).results().forEach(match -> named.add(Integer.valueOf(match.group(1))));
+        References.TO_OPERATION.matcher(verdict).results().forEach(match -> named.add(Integer.valueOf(match.group(1))));
         return named;
     }
 
     /** Adds its node to each process that a verdict names. Checkers know only the processes. */
     static String withNodes(RunResult<?, ?> run, String verdict) {
-        return PROCESS.matcher(verdict)
+        return References.TO_PROCESS.matcher(verdict)
                 .replaceAll(match -> run.nodeOf(Integer.parseInt(match.group(1)))
                         .map(node -> "$0 on " + Matcher.quoteReplacement(node))
                         .orElse("$0"));

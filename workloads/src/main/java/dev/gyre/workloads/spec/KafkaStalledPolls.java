@@ -1,6 +1,7 @@
 package dev.gyre.workloads.spec;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.checker.internal.References;
 import dev.gyre.core.checker.kafka.KafkaReply;
 import dev.gyre.core.checker.kafka.KafkaRequest;
 import dev.gyre.core.history.Operation;
@@ -48,8 +49,8 @@ final class KafkaStalledPolls {
         return ends.entrySet().stream()
                 .filter(end -> from.containsKey(end.getKey()) && from.getOrDefault(end.getKey(), 0L) <= end.getValue())
                 .findFirst()
-                .map(end -> KafkaFinalPolls.FRUITLESS_MAX + " final polls in a row (process " + poll.process()
-                        + ", up to operation " + poll.index() + ") returned nothing from offset "
+                .map(end -> KafkaFinalPolls.FRUITLESS_MAX + " final polls in a row (" + References.PROCESS + poll.process()
+                        + ", up to " + References.OPERATION + poll.index() + ") returned nothing from offset "
                         + from.get(end.getKey()) + " of key " + end.getKey()
                         + ", although a message was acknowledged at offset " + end.getValue() + " (stalled-poll).");
     }

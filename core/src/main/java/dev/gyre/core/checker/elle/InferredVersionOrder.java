@@ -7,6 +7,7 @@ import dev.gyre.core.checker.elle.graph.CycleKind.Order;
 import dev.gyre.core.checker.elle.graph.DependencyGraph;
 import dev.gyre.core.checker.elle.graph.Relation;
 import dev.gyre.core.checker.elle.graph.Step;
+import dev.gyre.core.checker.internal.References;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -248,7 +249,7 @@ final class InferredVersionOrder {
             case WRITES_FOLLOW_READS ->
                 transactions.name(reason.later()) + " read " + before + " before it wrote " + after;
             case PROCESS ->
-                "process "
+                References.PROCESS
                         + transactions.vertices().operation(reason.later()).process() + " observed " + before + " in "
                         + transactions.name(reason.earlier())
                         + ", then " + after + " in " + transactions.name(reason.later());

@@ -5,6 +5,7 @@ import dev.gyre.core.checker.elle.graph.DependencyGraph;
 import dev.gyre.core.checker.elle.graph.KeyReadsAndWrites;
 import dev.gyre.core.checker.elle.graph.Relation;
 import dev.gyre.core.checker.elle.graph.Step;
+import dev.gyre.core.checker.internal.References;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -135,7 +136,7 @@ final class ListDependencyInference implements DependencyInference {
                 from + " read key " + keyOf(step.after())
                         + (step.before() < 0 ? " as empty" : " up to " + versions.value(step.before())) + ", before "
                         + to + " appended " + versions.value(step.after()) + hidden(step.after());
-            case PROCESS, REALTIME -> transactions.vertices().explainOrder(step, "T");
+            case PROCESS, REALTIME -> transactions.vertices().explainOrder(step, References.TRANSACTION);
         };
     }
 

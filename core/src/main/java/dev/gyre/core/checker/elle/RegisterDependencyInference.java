@@ -7,6 +7,7 @@ import dev.gyre.core.checker.elle.graph.DependencyGraph;
 import dev.gyre.core.checker.elle.graph.KeyReadsAndWrites;
 import dev.gyre.core.checker.elle.graph.Relation;
 import dev.gyre.core.checker.elle.graph.Step;
+import dev.gyre.core.checker.internal.References;
 import java.util.List;
 import java.util.Map;
 
@@ -71,7 +72,7 @@ record RegisterDependencyInference(
             case WR -> from + " wrote key " + keyValue(step.before()) + ", which " + to + " read";
             case WW -> from + " wrote key " + keyValue(step.before()) + ", which " + to + " overwrote" + later(step);
             case RW -> from + " read key " + keyValue(step.before()) + ", which " + to + " overwrote" + later(step);
-            case PROCESS, REALTIME -> transactions.vertices().explainOrder(step, "T");
+            case PROCESS, REALTIME -> transactions.vertices().explainOrder(step, References.TRANSACTION);
         };
     }
 

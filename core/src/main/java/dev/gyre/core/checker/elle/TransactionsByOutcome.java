@@ -2,6 +2,7 @@ package dev.gyre.core.checker.elle;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.checker.elle.graph.Vertices;
+import dev.gyre.core.checker.internal.References;
 import dev.gyre.core.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,6 +124,6 @@ final class TransactionsByOutcome<M> {
     /** Returns the name of a transaction in reports: T followed by its index in the history. */
     String name(int transaction) {
         var operation = transaction >= 0 ? vertices.operation(transaction) : failed.get(FIRST_FAILED - transaction);
-        return "T" + operation.index();
+        return References.TRANSACTION + operation.index();
     }
 }

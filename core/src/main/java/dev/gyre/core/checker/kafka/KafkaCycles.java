@@ -6,6 +6,7 @@ import dev.gyre.core.checker.elle.graph.CycleKind.Order;
 import dev.gyre.core.checker.elle.graph.DependencyGraph;
 import dev.gyre.core.checker.elle.graph.Relation;
 import dev.gyre.core.checker.elle.graph.Step;
+import dev.gyre.core.checker.internal.References;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -120,7 +121,7 @@ final class KafkaCycles {
                         + text(versions.get(step.after()));
             case WR -> from + " sent " + text(versions.get(step.before())) + ", which " + to + " polled";
             case RW -> throw new IllegalStateException("logs have no anti-dependencies");
-            case PROCESS, REALTIME -> history.vertices().explainOrder(step, "operation ");
+            case PROCESS, REALTIME -> history.vertices().explainOrder(step, References.OPERATION);
         };
     }
 

@@ -2,6 +2,7 @@ package dev.gyre.core.checker.kafka;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.checker.elle.graph.Vertices;
+import dev.gyre.core.checker.internal.References;
 import dev.gyre.core.checker.kafka.ObservedKafkaLog.SentMessage;
 import dev.gyre.core.history.Operation;
 import java.util.ArrayList;
@@ -151,6 +152,6 @@ final class KafkaHistory {
 
     /** Returns the name of an operation for use inside a sentence. */
     String nameWithin(int vertex) {
-        return "operation " + vertices.operation(vertex).index();
+        return References.OPERATION + vertices.operation(vertex).index();
     }
 }

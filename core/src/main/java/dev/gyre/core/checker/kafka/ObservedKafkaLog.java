@@ -1,5 +1,6 @@
 package dev.gyre.core.checker.kafka;
 
+import dev.gyre.core.checker.internal.References;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -116,7 +117,7 @@ final class ObservedKafkaLog {
             findings.add(KafkaAnomaly.UNSENT_MESSAGE, polled + "was never sent");
         } else if (send.failed()) {
             findings.add(
-                    KafkaAnomaly.G1A, polled + "operation " + send.operation() + " sent, although that send failed");
+                    KafkaAnomaly.G1A, polled + References.OPERATION + send.operation() + " sent, although that send failed");
         }
     }
 
@@ -130,9 +131,9 @@ final class ObservedKafkaLog {
             if (send.offset() < highestPolled) {
                 findings.add(
                         KafkaAnomaly.LOST_WRITE,
-                        "Message " + send.message() + " of key " + key + ", acknowledged to operation "
+                        "Message " + send.message() + " of key " + key + ", acknowledged to " + References.OPERATION
                                 + send.operation() + " at offset " + send.offset()
-                                + ", was never polled, though operation " + highestPoller
+                                + ", was never polled, though " + References.OPERATION + highestPoller
                                 + " polled up to offset "
                                 + highestPolled);
             }

@@ -1,5 +1,6 @@
 package dev.gyre.core.checker.elle.graph;
 
+import dev.gyre.core.checker.internal.References;
 import dev.gyre.core.history.Operation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -87,7 +88,7 @@ public final class Vertices<O extends Operation<?, ?>> {
         var to = operation(step.to());
         String names = prefix + from.index() + " ended before " + prefix + to.index() + " began";
         return step.relation() == Relation.PROCESS
-                ? names + " in process " + to.process()
+                ? names + " in " + References.PROCESS + to.process()
                 : String.format(
                         Locale.ROOT,
                         "%s, at %.3f ms and %.3f ms",

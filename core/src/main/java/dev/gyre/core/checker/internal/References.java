@@ -1,0 +1,27 @@
+package dev.gyre.core.checker.internal;
+
+import java.util.regex.Pattern;
+
+/** The notation with which explanations refer to operations and processes. Checkers write it, and reports read it. */
+public final class References {
+    /** Precedes the index of an operation. */
+    public static final String OPERATION = "operation ";
+
+    /** Precedes the index of a transaction. */
+    public static final String TRANSACTION = "T";
+
+    /** Precedes the number of a process. */
+    public static final String PROCESS = "process ";
+
+    /** Matches a reference to an operation or a transaction, with its index as the first group. */
+    public static final Pattern TO_OPERATION = numbered(Pattern.quote(OPERATION) + "|" + Pattern.quote(TRANSACTION));
+
+    /** Matches a reference to a process, with its number as the first group. */
+    public static final Pattern TO_PROCESS = numbered(Pattern.quote(PROCESS));
+
+    private References() {}
+
+    private static Pattern numbered(String prefixes) {
+        return Pattern.compile("\\b(?:" + prefixes + ")(\\d{1,9})\\b");
+    }
+}
