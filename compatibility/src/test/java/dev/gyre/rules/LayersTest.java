@@ -38,6 +38,17 @@ class LayersTest {
      * types that those packages use, so they count as a layer of their own, which is named {@code facade}.
      */
     private static final Set<String> FACADES = Set.of(
+            "dev.gyre.core.simulation.Simulation",
+            "dev.gyre.core.simulation.SimulationRun",
+            "dev.gyre.core.simulation.SimulatedCluster",
+            "dev.gyre.core.simulation.SimulatedWorkload",
+            "dev.gyre.core.simulation.Scenario",
+            "dev.gyre.core.simulation.ScenarioRunner",
+            "dev.gyre.core.simulation.ScenarioScript",
+            "dev.gyre.core.simulation.ScenarioWorld",
+            "dev.gyre.core.simulation.FaultSettings",
+            "dev.gyre.core.simulation.Attempt",
+            "dev.gyre.core.simulation.FailureReport",
             "dev.gyre.raft.RaftService",
             "dev.gyre.raft.RaftGroups",
             "dev.gyre.raft.replicated.ReplicatedNode",

@@ -1,6 +1,5 @@
 package dev.gyre.core.simulation;
 
-import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,11 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks the {@link Invariants} of one run: those that it is given, and those that the classes of the services
  * {@linkplain Invariants#declaredBy declare}. This class is not thread-safe.
- *
- * @hidden
  */
-@Internal
-public final class InvariantChecker {
+final class InvariantChecker {
     private static final ClassValue<Optional<Invariants<?>>> DECLARED = new ClassValue<>() {
         @Override
         protected Optional<Invariants<?>> computeValue(Class<?> type) {
@@ -33,7 +29,7 @@ public final class InvariantChecker {
     private record Active<T>(Class<T> type, String name, InvariantCheck<T> check) {}
 
     /** Creates the checker for a run on {@code timeline}. */
-    public InvariantChecker(Timeline timeline, List<Invariants<?>> given) {
+    InvariantChecker(Timeline timeline, List<Invariants<?>> given) {
         this.timeline = timeline;
         this.given = List.copyOf(given);
         given.forEach(this::activate);
@@ -51,7 +47,7 @@ public final class InvariantChecker {
      * @return the failure, if this step is the first of the run to break an invariant
      * @throws IllegalArgumentException if the invariants are for another class than the node's service
      */
-    public Optional<BrokenInvariant> check(SimulatedNode<?, ?> node) {
+    Optional<BrokenInvariant> check(SimulatedNode<?, ?> node) {
         var service = node.service().orElse(null);
         if (service == null || isBroken) {
             return Optional.empty();

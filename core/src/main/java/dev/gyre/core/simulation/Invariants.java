@@ -1,5 +1,6 @@
 package dev.gyre.core.simulation;
 
+import dev.gyre.core.Internal;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.util.Comparator;
@@ -73,6 +74,17 @@ public final class Invariants<T> {
             }
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns the function that checks a node after each of its steps in one run, against the given invariants and
+     * those that its service declares.
+     *
+     * @hidden
+     */
+    @Internal
+    public static Function<SimulatedNode<?, ?>, Optional<BrokenInvariant>> checker(Timeline timeline, List<Invariants<?>> given) {
+        return new InvariantChecker(timeline, given)::check;
     }
 
     private static Invariants<?> call(Method method) {

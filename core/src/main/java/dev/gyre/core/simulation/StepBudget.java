@@ -60,8 +60,10 @@ public final class StepBudget implements SimulatedNetwork.Observer {
      *
      * @param summary one clause that names the limit
      * @param evidence lines about the steps that keep the run busy
+     * @hidden
      */
-public record Overrun(String summary, String evidence) {}
+    @Internal
+    public record Overrun(String summary, String evidence) {}
 
 /** Returns a description in several lines if the budget is exceeded, and otherwise an empty result. */
 public Optional<String> exceeded() {

@@ -28,6 +28,9 @@ public final class UserFrames {
                     + "|simulation\\.(Simulation|SimulationRun|Simulated(Node|Network|Client)|Timeline|RecordingRandom"
                     + "|NodeThread|StepWatchdog|StepTime|SkewedClock|WireFormat|InvariantCheck|InvariantChecker)(\\$.*)?)");
 
+    /** The class that calls a scenario. It is named by a string, because it belongs to a higher layer. */
+    private static final String RUNNER = "dev.gyre.core.simulation.ScenarioRunner";
+
     private UserFrames() {}
 
     /**
@@ -44,7 +47,7 @@ public final class UserFrames {
         var frames = stack.stream().filter(frame -> !isLibrary(frame)).toList();
         return frames.stream()
                 .takeWhile(frame -> !frame.getClassName().equals(Timeline.class.getName())
-                        && !frame.getClassName().equals(ScenarioRunner.class.getName()))
+                        && !frame.getClassName().equals(RUNNER))
                 .dropWhile(UserFrames::isHost)
                 .takeWhile(frame -> !isHost(frame))
                 .limit(FRAMES_MAX)

@@ -2,7 +2,8 @@ package dev.gyre.workloads.simulate;
 
 import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.search.Edition;
-import dev.gyre.core.simulation.InvariantChecker;
+import dev.gyre.core.simulation.BrokenInvariant;
+import dev.gyre.core.simulation.Invariants;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.ReplicaComparison;
 import dev.gyre.core.simulation.SimulatedNode;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Runs nodes in this process, on the timeline of the run. A node is up as soon as it is started. It answers {@code init} only so that the
@@ -28,7 +30,7 @@ final class SimulatedClusterHost implements ClusterHost {
     private final Timeline timeline;
     private final Map<String, SimulatedNode<?, ?>> nodes = new LinkedHashMap<>();
     private final ReplicaComparison replicas;
-    private final InvariantChecker invariants;
+    private final Function<SimulatedNode<?, ?>, Optional<BrokenInvariant>> invariants;
     private final Sometimes sometimes = new Sometimes();
     private Consumer<NodeEvent> events = event -> {};
     private Consumer<RunFailure> failures = failure -> {};
@@ -41,7 +43,7 @@ final class SimulatedClusterHost implements ClusterHost {
         this.plan = plan;
         this.timeline = timeline;
         this.replicas = replicas;
-        this.invariants = new InvariantChecker(timeline, program.invariants());
+        this.invariants = Invariants.checker(timeline, program.invariants());
     }
 
     /** Returns the {@code sometimes} assertions that the nodes have made. */
@@ -119,7 +121,7 @@ final class SimulatedClusterHost implements ClusterHost {
 
         @Override
         public void stepped(SimulatedNode<?, ?> node) {
-            invariants.check(node).ifPresent(broken -> {
+            invariants.apply(node).ifPresent(broken -> {
                 thrown = thrown.or(() -> Optional.of(broken));
                 failures.accept(StackTraces.broke(broken));
             });
