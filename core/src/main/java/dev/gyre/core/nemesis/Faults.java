@@ -25,6 +25,24 @@ public final class Faults {
     /** The fault that ends the process of a simulated node, but leaves its machine running. */
     public static final String KILL_PROCESS = "kill-process";
 
+    /** The fault that divides the nodes into groups. */
+    public static final String PARTITION = "partition";
+
+    /** The fault that makes links hold their messages back. */
+    public static final String CLOG = "clog";
+
+    /** The fault that stalls the disks of simulated nodes, and then cuts their power. */
+    public static final String LOST_WRITES = "lost-writes";
+
+    /** The fault that loses messages. */
+    public static final String LOSS = "loss";
+
+    /** The fault that delivers messages twice. */
+    public static final String DUPLICATE = "duplicate";
+
+    /** The fault that lets messages overtake each other. */
+    public static final String REORDER = "reorder";
+
     /** The fault that suspends nodes. */
     public static final String PAUSE = "pause";
 
@@ -47,11 +65,11 @@ public final class Faults {
     private static final List<String> SERVICES = List.of("lin-kv", "seq-kv", "lww-kv", "lin-tso");
 
     /** The faults that affect individual messages, which do not apply to a TCP stream. */
-    private static final List<String> OF_MESSAGES = List.of("duplicate", "loss", "reorder");
+    private static final List<String> OF_MESSAGES = List.of(DUPLICATE, LOSS, REORDER);
 
     /** The faults after which a node may have to restart. */
     private static final List<String> CRASHING =
-            List.of(KILL, "power", "leader", "ambush", "full-disk", "failed-sync", "lost-writes", KILL_PROCESS);
+            List.of(KILL, "power", "leader", "ambush", "full-disk", "failed-sync", LOST_WRITES, KILL_PROCESS);
 
     private static final List<FaultType> ANYWHERE = List.of(
             new PartitionFault(),
@@ -63,12 +81,12 @@ public final class Faults {
                     "slow",
                     (net, src, dest) -> net.slow(src, dest, SLOW_LINK_FACTOR),
                     (net, src, dest) -> net.slow(src, dest, 1)),
-            new LinkFault("clog", SimulatedNetwork::clog, SimulatedNetwork::unclog),
+            new LinkFault(CLOG, SimulatedNetwork::clog, SimulatedNetwork::unclog),
             new MessageFault(
-                    new RandomShareFault("loss", MESSAGES, (target, share) -> target.network().lose(share)),
+                    new RandomShareFault(LOSS, MESSAGES, (target, share) -> target.network().lose(share)),
                     SimulatedNetwork.Fate.LOST),
             new MessageFault(
-                    new RandomShareFault("duplicate", MESSAGES, (target, share) -> target.network().duplicate(share)),
+                    new RandomShareFault(DUPLICATE, MESSAGES, (target, share) -> target.network().duplicate(share)),
                     SimulatedNetwork.Fate.REPEATED),
             new MessageFault(new ReorderFault(), SimulatedNetwork.Fate.HELD),
             new NodeFault(
@@ -87,7 +105,7 @@ public final class Faults {
             disk("full-disk", node -> node.fillDisk(true)),
             disk("failed-sync", node -> node.failSyncs(true)),
             disk("hung-disk", node -> node.hangDisk(true)),
-            new PowerFault("lost-writes", true),
+            new PowerFault(LOST_WRITES, true),
             new WallClockFault(),
             new OutageFault.Ambush(),
             new LinkFault(

@@ -3,13 +3,13 @@ package dev.gyre.core.nemesis;
 import dev.gyre.core.harness.Draws;
 import dev.gyre.core.simulation.Letter;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Aims faults at the moments at which nodes do something unusual.
@@ -23,164 +23,192 @@ import java.util.random.RandomGenerator;
  *
  * <p>Faults without pause would leave nothing to corrupt, and nobody to see the damage. So a run consists of episodes
  * with a limited number of strikes, and the next begins when clients have been served again. A settled cluster does
- * nothing unusual, so an episode may begin by deposing the leader.
+ * nothing unusual, so an episode may begin by deposing the leader, or with a swing of the {@link Seesaw}.
  */
 final class Guide {
-    /** The shares of the signatures to which a rule applies. */
-    private static final List<Double> FOCUS = List.of(0.15, 0.3, 0.6);
-
-    /** The most steps that a node takes between a moment and its fault. */
-    private static final List<Integer> LAG_MAX = List.of(0, 0, 3);
+    /** The time after which faults begin although no client has been served. */
+    private static final long WATCH_MAX_NANOS = 1_000_000_000L;
 
     /** The time after which an episode ends although too few clients have been served. */
-    private static final long EPISODE_MAX_NANOS = 4_000_000_000L;
+    private static final long EPISODE_MAX_NANOS = 3_000_000_000L;
 
-    /** A rule strikes at most once in this time on average, which bounds the cost of a run and the size of a script. */
-    private static final long STRIKE_COST_NANOS = 200_000_000;
+    /** The mean time between two strikes is at least this, which bounds the cost of a run and the size of a script. */
+    private static final long STRIKE_COST_NANOS = 150_000_000;
 
-    private static final long BURST_NANOS = 8 * STRIKE_COST_NANOS;
+    private static final long BURST_NANOS = 12 * STRIKE_COST_NANOS;
+
+    /** The most moments of its victim by which a strike may be late. */
+    private static final int LAG_MAX = 3;
 
     private final FaultTarget target;
     private final Agenda agenda;
     private final RandomGenerator random;
-    private final Consumer<String> prompt;
-    private final List<Rule> rules = new ArrayList<>();
     private final BooleanSupplier hasMajority;
-    private final int strikesPerEpisode;
-    private final int repliesPerEpisode;
-    private final int prompts;
+    private final Consumer<String> prompt;
+    private final MomentFinder finder;
+    private final List<Rule> rules = new ArrayList<>();
+    private final Map<String, FaultSwitch> faults;
+    private final Sequence timeout;
+    private final Focus promptFocus;
+    private @Nullable Seesaw seesaw;
+    private boolean hasDrawn;
+    private int strikesPerEpisode;
+    private int repliesPerEpisode;
     private int strikesLeft;
-    private int repliesLeft;
-    private Agenda.Item nextEpisode;
+    private int repliesLeft = 1;
+    private long paidUntilNanos;
     private boolean isStopped;
 
-    /** Starts and ends the occurrences of one kind of fault. */
-    interface Switch {
-        void begin(List<String> what);
-
-        /** Heals the fault, if it is active. */
-        void end();
-
-        boolean isActive();
-    }
-
     /**
-     * Creates a guide without rules.
+     * Creates a guide that does nothing until it is started.
      *
-     * @param prompt makes a client send a request to a node soon
+     * @param faults faults that {@linkplain Faults#canBeGuided can be guided}, by name
+     * @param prompt makes clients send requests to a node soon
      */
-    Guide(FaultTarget target, RandomGenerator random, BooleanSupplier hasMajority, Consumer<String> prompt) {
+    Guide(
+            FaultTarget target,
+            Map<String, FaultSwitch> faults,
+            RandomGenerator random,
+            BooleanSupplier hasMajority,
+            Consumer<String> prompt) {
         this.target = target;
         this.agenda = target.agenda();
+        this.faults = faults;
         this.random = random;
-        this.prompt = prompt;
         this.hasMajority = hasMajority;
-        strikesPerEpisode = Draws.oneOf(random, List.of(3, 6, 12));
-        repliesPerEpisode = Draws.oneOf(random, List.of(2, 5, 12));
-        repliesLeft = repliesPerEpisode;
-        strikesLeft = random.nextBoolean() ? strikesPerEpisode : 0;
-        nextEpisode = agenda.after(EPISODE_MAX_NANOS, this::beginEpisode);
-        prompts = random.nextInt(3);
+        this.prompt = prompt;
+        finder = new MomentFinder(agenda, target.nodes(), this::consider);
+        timeout = new Sequence(agenda);
+        promptFocus = new Focus(random, true);
     }
 
-    /** Draws the rule for a fault that {@linkplain Faults#canBeGuided can be guided}. */
-    void add(String name, Switch fault) {
-        rules.add(new Rule(Tactic.of(name), fault));
-    }
-
+    /** Watches the nodes until they first serve a client, because the rules depend on how they communicate. */
     void start() {
-        target.activity().feed(new MomentFinder(agenda, target.nodes(), this::consider));
+        target.activity().feed(finder);
+        timeout.after(WATCH_MAX_NANOS, () -> unsettle(leader()));
+    }
+
+    private void drawRules() {
+        hasDrawn = true;
+        // Nodes with traffic of their own mostly have quorums. Others may just as well be shards.
+        boolean swings = faults.containsKey(Faults.PARTITION)
+                && target.nodes().size() > 2
+                && random.nextDouble() < (finder.hasOwnTraffic() ? 0.9 : 0.5);
+        seesaw = swings ? new Seesaw(target, faults, random, prompt) : null;
+        faults.forEach((name, fault) -> {
+            var noise = Noise.draw(name, random);
+            if (noise.isPresent() && (!swings || name.equals(Faults.DUPLICATE) || random.nextBoolean())) {
+                agenda.firstAfter(1, () -> fault.begin(noise.get()));
+            } else if (!swings || !Seesaw.FAULTS.contains(name)) {
+                rules.add(new Rule(name, fault));
+            }
+        });
+        strikesPerEpisode = Draws.oneOf(random, swings ? List.of(0, 0, 0, 2) : List.of(1, 3, 10));
+        repliesPerEpisode = Draws.oneOf(random, swings ? List.of(2, 2, 3, 8) : List.of(8, 24));
+        if (!swings && !rules.isEmpty()) {
+            Draws.oneOf(random, rules).strikeAtRandom(); // so that the run has a fault even if no moment comes
+        }
     }
 
     void stop() {
         isStopped = true;
-        nextEpisode.cancel();
+        timeout.clear();
     }
 
-    private void beginEpisode() {
-        strikesLeft = strikesPerEpisode;
-        repliesLeft = 1 + random.nextInt(2 * repliesPerEpisode);
-        nextEpisode.cancel();
-        nextEpisode = agenda.after(EPISODE_MAX_NANOS, this::beginEpisode);
-        var able = rules.stream().filter(Rule::canDepose).toList();
-        if (!able.isEmpty()) {
-            var rule = Draws.oneOf(random, able);
-            var leader = target.activity().leader().orElseGet(() -> Draws.oneOf(random, target.nodes()));
-            rule.strike(rule.deposing.orElseThrow(), leader, List.of());
+    /** Begins an episode with a fault that forces the nodes to reorganize. */
+    private void unsettle(String node) {
+        if (!hasDrawn) {
+            drawRules();
         }
+        strikesLeft = strikesPerEpisode;
+        repliesLeft = 1 + random.nextInt(repliesPerEpisode);
+        timeout.clear().after(EPISODE_MAX_NANOS, () -> unsettle(leader()));
+        if (seesaw != null) {
+            pay();
+            seesaw.swing(node);
+        } else if (finder.hasOwnTraffic() || random.nextInt(4) == 0) {
+            var able = rules.stream().filter(rule -> rule.deposing.isPresent()).toList();
+            if (!able.isEmpty()) {
+                var rule = Draws.oneOf(random, able);
+                rule.strike(rule.deposing.orElseThrow(), node, List.of());
+            }
+        }
+    }
+
+    private String leader() {
+        return target.activity().leader().orElseGet(() -> Draws.oneOf(random, target.nodes()));
     }
 
     private void consider(Moment moment) {
-        if (isStopped) {
+        if (isStopped || paidUntilNanos > agenda.nowNanos() + BURST_NANOS) {
             return;
         }
         if (moment.hasServed() && --repliesLeft == 0) {
-            beginEpisode();
+            unsettle(random.nextBoolean() ? leader() : moment.node());
+        } else if (seesaw != null && seesaw.selects(moment)) {
+            unsettle(moment.node());
+        } else if (moment.sent().size() > 1 && promptFocus.selects(moment)) {
+            prompt.accept(moment.node());
         }
         for (var rule : rules) {
             rule.consider(moment);
         }
     }
 
-    /** Heals the other faults if they leave no majority together with a new one, since nothing would happen then. */
-    private void makeRoomFor(Rule latest) {
+    private void pay() {
+        paidUntilNanos = Math.max(paidUntilNanos, agenda.nowNanos()) + STRIKE_COST_NANOS;
+    }
+
+    /** Heals faults early if they leave no majority, since nothing would happen then. The latest is the last to go. */
+    private void restoreMajority(Rule latest) {
+        if (hasMajority.getAsBoolean()) {
+            return;
+        }
         for (var rule : rules) {
-            if (!hasMajority.getAsBoolean() && !rule.equals(latest) && rule.fault.isActive()) {
-                rule.schedule(1, rule.fault::end);
+            if (rule.fault.isActive() && (seesaw != null || !rule.equals(latest))) {
+                rule.steps.clear().after(Tactic.Span.SHORT.drawNanos(random), rule.fault::end);
             }
         }
     }
 
     private final class Rule {
-        private final Switch fault;
+        private final String name;
+        private final FaultSwitch fault;
         private final Tactic tactic;
         private final Optional<Tactic> deposing;
-        private final double focus = Draws.oneOf(random, FOCUS);
-        private final double rarePerSecond = Draws.oneOf(random, List.of(0.5, 1.0, 2.0));
-        private final int lagMax = Draws.oneOf(random, LAG_MAX);
-        private final boolean ignoresRequests = random.nextBoolean();
-        /** Whether the next moment ends the fault early and starts it anew. */
-        private final boolean moves = random.nextInt(3) > 0;
+        private final Sequence steps = new Sequence(agenda);
+        private final Focus focus = new Focus(random, random.nextBoolean());
+        private final boolean lags = random.nextInt(3) == 0;
 
-        private final Map<Long, Boolean> isInFocus = new LinkedHashMap<>();
-        private Agenda.Item next = agenda.at(0, () -> {});
+        /** Whether the next moment ends the fault early and starts it anew. */
+        private final boolean moves = random.nextInt(3) == 0;
+
         private String victim = "";
         private int lag = -1;
-        private long paidUntilNanos;
 
-        Rule(List<Tactic> tactics, Switch fault) {
+        Rule(String name, FaultSwitch fault) {
+            var tactics = Tactic.of(name);
+            this.name = name;
             this.fault = fault;
             tactic = Draws.oneOf(random, tactics);
             deposing = tactics.stream().filter(Tactic::deposes).findFirst();
         }
 
-        boolean canDepose() {
-            return deposing.isPresent() && !isExhausted();
-        }
-
-        private boolean isExhausted() {
-            return strikesLeft <= 0 || paidUntilNanos > agenda.nowNanos() + BURST_NANOS;
-        }
-
         void consider(Moment moment) {
-            if ((lag < 0 || !moment.node().equals(victim)) && selects(moment)) {
+            boolean isDue = lag >= 0 && moment.node().equals(victim);
+            if (!isDue && strikesLeft > 0 && (moves || steps.isDone()) && focus.selects(moment)) {
                 victim = moment.node();
-                lag = random.nextBoolean() ? 0 : random.nextInt(lagMax + 1);
+                lag = lags ? random.nextInt(LAG_MAX + 1) : 0;
+                isDue = true;
             }
-            if (lag >= 0 && moment.node().equals(victim) && lag-- == 0) {
+            if (isDue && lag-- == 0) {
                 strike(tactic, victim, moment.sent());
             }
         }
 
-        private boolean selects(Moment moment) {
-            if ((ignoresRequests && moment.isRequested())
-                    || (fault.isActive() && !moves)
-                    || isExhausted()) {
-                return false;
-            }
-            double rarity = rarePerSecond / moment.perSecond();
-            return isInFocus.computeIfAbsent(moment.signature(), first -> random.nextDouble() < focus)
-                    && random.nextDouble() < Math.min(0.8, rarity * rarity);
+        void strikeAtRandom() {
+            var what = Faults.named(name).orElseThrow().draw(target.nodes(), random);
+            steps.then(() -> fault.begin(what)).after(Tactic.Span.SHORT.drawNanos(random), fault::end);
         }
 
         void strike(Tactic chosen, String node, List<Letter> sent) {
@@ -189,27 +217,16 @@ final class Guide {
                 return;
             }
             strikesLeft--;
-            paidUntilNanos = Math.max(paidUntilNanos, agenda.nowNanos()) + STRIKE_COST_NANOS;
-            for (int i = 0; i < prompts; i++) {
-                prompt.accept(node);
-            }
-            // Starting or healing a fault may run a node and so strike again, which must find its next step scheduled.
-            schedule(1, () -> {
-                schedule(1, () -> {
-                    schedule(chosen.drawNanos(random), fault::end);
-                    target.activity().struck(node);
-                    fault.begin(what);
-                    if (chosen.lasts()) {
-                        makeRoomFor(this);
-                    }
-                });
-                fault.end();
-            });
-        }
-
-        private void schedule(long delayNanos, Runnable step) {
-            next.cancel();
-            next = agenda.firstAfter(delayNanos, step);
+            pay();
+            prompt.accept(node);
+            Runnable begin = () -> {
+                target.activity().struck(node);
+                fault.begin(what);
+                if (chosen.lasts()) {
+                    restoreMajority(this);
+                }
+            };
+            steps.clear().then(fault::end).then(begin).after(chosen.drawNanos(random), fault::end);
         }
     }
 }

@@ -20,8 +20,9 @@ record MessageFault(FaultType atRandom, SimulatedNetwork.Fate fate) implements F
         }
     }
 
-    static String route(Letter letter) {
-        return letter.src() + LinkFault.TO + letter.dest() + FaultArguments.SEPARATOR + letter.type();
+    /** Returns the route from a node that has the receiver and the type of a message. */
+    static String route(String src, Letter letter) {
+        return src + LinkFault.TO + letter.dest() + FaultArguments.SEPARATOR + letter.type();
     }
 
     @Override

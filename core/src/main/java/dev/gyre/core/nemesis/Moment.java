@@ -7,9 +7,10 @@ import java.util.List;
  * A step of a node at which a fault may be aimed.
  *
  * @param signature identifies the steps that have the same trigger and the same kinds of effects
- * @param perSecond how often steps with this signature have occurred in this run
- * @param isRequested whether a client's request has led to the step. Others belong to elections, retries or heartbeats.
- * @param hasServed whether the step has given a client a reply other than an error
+ * @param rarity 1 if such steps have occurred once per second in this run, and more if they are rarer
+ * @param isRoutine whether a client's request has led to the step, in a cluster that also has elections or other
+ *     traffic of its own
+ * @param hasServed whether the step has given a client a result
  * @param sent the messages that the step has sent to other nodes
  */
-record Moment(String node, long signature, double perSecond, boolean isRequested, boolean hasServed, List<Letter> sent) {}
+record Moment(String node, long signature, double rarity, boolean isRoutine, boolean hasServed, List<Letter> sent) {}

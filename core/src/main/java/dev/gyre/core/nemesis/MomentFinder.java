@@ -1,5 +1,8 @@
 package dev.gyre.core.nemesis;
 
+import dev.gyre.core.Outcome;
+import dev.gyre.core.codec.ErrorBody;
+import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.SimulatedNode;
@@ -16,6 +19,7 @@ import java.util.function.Consumer;
  */
 final class MomentFinder implements SimulatedNetwork.Observer {
     private static final double NANOS_PER_SECOND = 1e9;
+    private static final double REQUESTED_SHARE_MAX = 0.8;
 
     private final Agenda agenda;
     private final Consumer<Moment> listener;
@@ -24,6 +28,9 @@ final class MomentFinder implements SimulatedNetwork.Observer {
 
     /** The numbers of the messages to which a client's request has led. */
     private final BitSet requested = new BitSet();
+
+    private long peerMessages;
+    private long requestedPeerMessages;
 
     private static final class NodeState {
         private final List<Letter> toPeers = new ArrayList<>();
@@ -51,7 +58,7 @@ final class MomentFinder implements SimulatedNetwork.Observer {
             state.sentNumbers.add(Math.toIntExact(number));
         } else if (agenda.timeline().runningNode().isPresent()) { // and not its host, which answers init
             state.hasAnswered = true;
-            state.hasServed |= SimulatedNetwork.isClient(letter.dest()) && !letter.type().equals("error");
+            state.hasServed |= SimulatedNetwork.isClient(letter.dest()) && isResult(letter);
         }
     }
 
@@ -78,18 +85,31 @@ final class MomentFinder implements SimulatedNetwork.Observer {
         if (beginsWrite) {
             state.isWriteRequested = isRequested;
         }
+        peerMessages += state.toPeers.size();
         if (isRequested) {
+            requestedPeerMessages += state.toPeers.size();
             state.sentNumbers.forEach(requested::set);
         }
         if ((beginsWrite || state.hasAnswered || !state.toPeers.isEmpty()) && !agenda.isSuspended()) {
             long signature = signature(node, state);
             double perSecond = counts.merge(signature, 1, Integer::sum) / (1 + agenda.nowNanos() / NANOS_PER_SECOND);
-            listener.accept(new Moment(node.id(), signature, perSecond, isRequested, state.hasServed, List.copyOf(state.toPeers)));
+            // Frequent steps are heartbeats in a cluster with traffic of its own, and the protocol itself in any other.
+            double rarity = 1 / (hasOwnTraffic() ? perSecond * perSecond : perSecond);
+            listener.accept(new Moment(node.id(), signature, rarity, isRequested && hasOwnTraffic(), state.hasServed, List.copyOf(state.toPeers)));
         }
         state.toPeers.clear();
         state.sentNumbers.clear();
         state.hasAnswered = false;
         state.hasServed = false;
+    }
+
+    /** Returns whether the nodes send many messages without being asked, as those with a leader do. */
+    boolean hasOwnTraffic() {
+        return requestedPeerMessages <= REQUESTED_SHARE_MAX * peerMessages;
+    }
+
+    private static boolean isResult(Letter reply) {
+        return !(reply.payload() instanceof ErrorBody body) || RecoveryCheck.isServed(Outcome.of(body.toError()));
     }
 
     private static long signature(SimulatedNode<?, ?> node, NodeState state) {

@@ -100,12 +100,17 @@ public final class Nemesis {
     }
 
     /**
-     * Makes a {@link Guide} time the faults that it can aim. Call before {@link #start}.
+     * Starts some kinds of faults. A {@link Guide} times those that it can aim, and the others have their schedules.
      *
-     * @param prompt makes a client send a request to a node soon, if the test allows that
+     * @param prompt makes clients send requests to a node soon, if the test allows that
      */
-    public void guide(RandomStreams random, Consumer<String> prompt) {
-        guide = Optional.of(new Guide(target, random.fork("guide"), () -> hasMajority, prompt));
+    public void startGuided(Collection<FaultType> faults, RandomStreams random, Consumer<String> prompt) {
+        healInOrderOf(faults);
+        var aimed = new TreeMap<String, FaultSwitch>(injectors);
+        aimed.keySet().removeIf(name -> !Faults.canBeGuided(name));
+        start(faults.stream().filter(fault -> !aimed.containsKey(fault.name())).toList(), random);
+        guide = Optional.of(new Guide(target, aimed, random.fork("guide"), () -> hasMajority, prompt));
+        guide.get().start();
     }
 
     /**
@@ -125,15 +130,10 @@ public final class Nemesis {
         beganNanos = agenda.nowNanos();
         majorityFromNanos = beganNanos;
         for (var fault : faults) {
-            if (guide.isPresent() && Faults.canBeGuided(fault.name())) {
-                guide.get().add(fault.name(), injector(fault));
-            } else {
-                var cycle = new Cycle(fault, random.fork("fault " + fault.name()));
-                cycles.add(cycle);
-                at(fault.firstNanos(cycle.random), cycle::begin);
-            }
+            var cycle = new Cycle(fault, random.fork("fault " + fault.name()));
+            cycles.add(cycle);
+            at(fault.firstNanos(cycle.random), cycle::begin);
         }
-        guide.ifPresent(Guide::start);
     }
 
     /**
@@ -244,7 +244,7 @@ public final class Nemesis {
     }
 
     /** Injects and heals one kind of fault, and records each occurrence. */
-    private final class Injector implements Guide.Switch {
+    private final class Injector implements FaultSwitch {
         private final FaultType fault;
         /** The index of the active occurrence in {@code strikes}, or -1. */
         private int strike = -1;

@@ -9,7 +9,7 @@ import java.util.random.RandomGenerator;
 public final class PartitionFault implements FaultType {
     @Override
     public String name() {
-        return "partition";
+        return Faults.PARTITION;
     }
 
     @Override

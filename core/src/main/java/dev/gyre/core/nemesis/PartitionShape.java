@@ -18,6 +18,9 @@ enum PartitionShape {
     /** Each node receives messages from a different majority that includes itself. */
     MAJORITIES_RING,
 
+    /** The largest minority is isolated from the rest. */
+    MINORITY,
+
     /** Two halves, both of which reach the last node. */
     BRIDGE;
 
@@ -50,6 +53,7 @@ enum PartitionShape {
                     case MINORITY_THIRD -> split(cut, nodes, Math.max(1, (nodes.size() - 1) / 3));
                     case MAJORITY -> split(cut, nodes, nodes.size() / 2);
                     case MAJORITIES_RING -> ring(cut, nodes);
+                    case MINORITY -> split(cut, nodes, Math.max(1, (nodes.size() - 1) / 2));
                     case BRIDGE ->
                         split(cut, nodes.subList(0, nodes.size() - 1), nodes.size() / 2) + " over " + nodes.getLast();
                 };

@@ -14,7 +14,7 @@ final class ReorderFault implements FaultType {
 
     @Override
     public String name() {
-        return "reorder";
+        return Faults.REORDER;
     }
 
     @Override

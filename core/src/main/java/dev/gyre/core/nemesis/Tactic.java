@@ -2,6 +2,8 @@ package dev.gyre.core.nemesis;
 
 import dev.gyre.core.harness.Draws;
 import dev.gyre.core.simulation.Letter;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -9,17 +11,15 @@ import java.util.stream.Stream;
 /** A way to aim one kind of fault at a {@link Moment}. */
 enum Tactic {
     /** Cuts the node off, so that nobody learns what it has just done. */
-    ISOLATE("partition", Span.LONG),
-    /** Leaves the node in the smaller half. */
-    SPLIT("partition", Span.LONG),
+    ISOLATE(Faults.PARTITION, Span.LONG),
     /** Separates two halves that share one node, so that each can form a majority. */
-    BRIDGE("partition", Span.LONG),
+    BRIDGE(Faults.PARTITION, Span.LONG),
     /** Lets the node's messages reach only some of its peers. */
     MUTE("one-way", Span.LONG),
     /** Loses replies to what the node has sent. */
     DEAFEN("one-way", Span.LONG),
     /** Delays the node's messages to some of its peers. */
-    CLOG("clog", Span.LONG),
+    CLOG(Faults.CLOG, Span.LONG),
     /** Restarts the node before its peers can notice. */
     REBOOT(Faults.KILL, Span.INSTANT),
     /** Keeps the node down while its peers go on. */
@@ -29,19 +29,17 @@ enum Tactic {
     /** Restarts all nodes while their messages are in flight. */
     REBOOT_ALL("power", Span.INSTANT),
     /** Lets the node run for a few more steps, none of which becomes durable. */
-    LOSE_WRITES("lost-writes", Span.SHORT),
+    LOSE_WRITES(Faults.LOST_WRITES, Span.SHORT),
     /** Suspends the node in the middle of an exchange. */
     PAUSE(Faults.PAUSE, Span.LONG),
     /** Makes a peer's timers fire, so that it competes with the node. */
     HURRY_PEER("clock", Span.INSTANT),
     /** Holds back messages of one type, while others overtake them. */
-    HOLD("reorder", Span.LONG),
+    HOLD(Faults.REORDER, Span.LONG),
     /** Loses messages of one type. */
-    DROP("loss", Span.LONG),
-    /** Delivers messages of one type again at once. */
-    ECHO("duplicate", Span.SHORT),
+    DROP(Faults.LOSS, Span.LONG),
     /** Delivers messages of one type again when they are out of date. */
-    REPEAT("duplicate", Span.LONG);
+    REPEAT(Faults.DUPLICATE, Span.LONG);
 
     private static final double JUMP_MIN_MILLIS = 300;
     private static final double JUMP_MAX_MILLIS = 5_000;
@@ -49,11 +47,12 @@ enum Tactic {
     private final String fault;
     private final Span span;
 
-    private enum Span {
+    /** The range of the durations of a fault. */
+    enum Span {
         /** Less than a message takes. */
         INSTANT(1e3, 5e4),
         /** Some round trips. */
-        SHORT(3e6, 2e8),
+        SHORT(1e7, 2e8),
         /** Some timeouts. */
         LONG(2e8, 3e9);
 
@@ -63,6 +62,10 @@ enum Tactic {
         Span(double minNanos, double maxNanos) {
             this.minNanos = minNanos;
             this.maxNanos = maxNanos;
+        }
+
+        long drawNanos(RandomGenerator random) {
+            return (long) Draws.logUniform(random, minNanos, maxNanos);
         }
     }
 
@@ -87,7 +90,7 @@ enum Tactic {
     }
 
     long drawNanos(RandomGenerator random) {
-        return (long) Draws.logUniform(random, span.minNanos, span.maxNanos);
+        return span.drawNanos(random);
     }
 
     /** Returns the targets of the fault, or none if it does not apply to a node that has sent these messages. */
@@ -96,7 +99,6 @@ enum Tactic {
         peers.remove(node);
         return switch (this) {
             case ISOLATE -> partition(PartitionShape.ONE, node, peers);
-            case SPLIT -> partition(PartitionShape.MAJORITY, node, peers);
             case BRIDGE -> partition(PartitionShape.BRIDGE, node, peers);
             case MUTE, CLOG -> some(peers, random).map(peer -> node + LinkFault.TO + peer).toList();
             case DEAFEN -> some(peers, random).map(peer -> peer + LinkFault.TO + node).toList();
@@ -106,10 +108,7 @@ enum Tactic {
                 long millis = (long) Draws.logUniform(random, JUMP_MIN_MILLIS, JUMP_MAX_MILLIS);
                 yield ClockFault.target(peers.isEmpty() ? node : peers.getFirst(), millis, 1);
             }
-            case HOLD, DROP, ECHO, REPEAT -> {
-                var routes = sent.stream().map(MessageFault::route).distinct().toList();
-                yield some(FaultArguments.shuffled(routes, random), random).toList();
-            }
+            case HOLD, DROP, REPEAT -> routes(random.nextBoolean() ? List.of(node) : nodes, sent, random);
         };
     }
 
@@ -119,7 +118,18 @@ enum Tactic {
                 : Stream.concat(Stream.of(shape.label(), first), others.stream()).toList();
     }
 
-    private static Stream<String> some(List<String> shuffled, RandomGenerator random) {
+    private static List<String> routes(List<String> senders, List<Letter> sent, RandomGenerator random) {
+        var shuffled = new ArrayList<>(sent);
+        Collections.shuffle(shuffled, random);
+        return some(shuffled, random)
+                .flatMap(letter -> senders.stream()
+                        .filter(sender -> !sender.equals(letter.dest()))
+                        .map(sender -> MessageFault.route(sender, letter)))
+                .distinct()
+                .toList();
+    }
+
+    private static <T> Stream<T> some(List<T> shuffled, RandomGenerator random) {
         return shuffled.stream().limit(shuffled.isEmpty() ? 0 : 1 + random.nextInt(shuffled.size()));
     }
 }

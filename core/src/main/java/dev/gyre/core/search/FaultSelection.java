@@ -144,9 +144,11 @@ public record FaultSelection(List<String> names) {
     /** Returns the share of the guided runs that have a fault. */
     private static double guidedShare(String name) {
         return switch (name) {
-            case "partition" -> 0.7;
-            case Faults.KILL -> 0.5;
-            default -> Faults.canBeGuided(name) ? 0.25 : 0.04;
+            case Faults.PARTITION -> 0.9;
+            case Faults.KILL, Faults.CLOG, Faults.REORDER -> 0.55;
+            case Faults.LOST_WRITES, Faults.DUPLICATE, Faults.LOSS -> 0.4;
+            case "wall-clock" -> 0.2; // which follows the victims of the guide
+            default -> Faults.canBeGuided(name) ? 0.2 : 0.03;
         };
     }
 

@@ -48,7 +48,7 @@ public record World(
     private static final int EARLY_SEEDS = 100;
 
     /** The share of later seeds that are guided. They are cheaper, so the others still get a third of the time. */
-    private static final double GUIDED_SHARE = 0.9;
+    private static final double GUIDED_SHARE = 0.92;
 
     /** A long outage costs as much as several seeds. */
     private static final int SEEDS_PER_LONG_OUTAGE = 20;
@@ -110,13 +110,13 @@ public record World(
             return this;
         }
         return new World(
-                Draws.oneOf(random, List.of(3, 3, 3, 3, 3, 3, 4, 5)),
-                Draws.oneOf(random, List.of(2, 2, 4)),
-                Math.min(rate, Math.rint(Draws.logUniform(random, 4, 40))),
+                random.nextInt(6) == 0 ? 5 : 3,
+                Draws.oneOf(random, List.of(2, 4)),
+                Math.min(rate, Math.rint(Draws.logUniform(random, 4, 16))),
                 MIN_SECONDS,
-                patience,
-                new Latency(latency.distribution(), (long) Draws.logUniform(random, 3e5, 3e7)),
-                keys,
+                random.nextBoolean() ? patience : FIXED.patience,
+                new Latency(latency.distribution(), (long) Draws.logUniform(random, 1e6, 3e7)),
+                new Keys(Math.max(2, keys.count), keys.writesMax, Math.max(2, keys.txnLengthMax)),
                 nemesisIntervalSeconds,
                 false,
                 false,

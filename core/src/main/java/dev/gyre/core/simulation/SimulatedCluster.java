@@ -197,9 +197,10 @@ final class SimulatedCluster implements FaultTarget {
         } else {
             nemesis.staggerStarts();
             if (world.isGuided()) {
-                nemesis.guide(streams, node -> {});
+                nemesis.startGuided(kinds, streams, node -> {});
+            } else {
+                nemesis.start(kinds, streams);
             }
-            nemesis.start(kinds, streams);
         }
     }
 

@@ -11,6 +11,6 @@ interface OperationScheduler {
     /** Called when a worker is idle again. */
     void freed();
 
-    /** Soon starts an additional operation on a node, if it has an idle worker and the operations are not given. */
+    /** Soon starts a few additional operations on the idle workers of a node, unless the operations are given. */
     default void prompt(String node) {}
 }

@@ -20,7 +20,8 @@ final class RandomOperationScheduler<I> implements OperationScheduler {
     /** A prompted request arrives after the fastest restart, and before most timeouts. */
     private static final double PROMPT_MIN_NANOS = 1e5;
 
-    private static final double PROMPT_MAX_NANOS = 1e8;
+    private static final double PROMPT_MAX_NANOS = 5e7;
+    private static final int PROMPTED_MAX = 3;
 
     private final Agenda agenda;
     private final List<ClientWorker<I, ?>> workers;
@@ -77,10 +78,16 @@ final class RandomOperationScheduler<I> implements OperationScheduler {
 
     @Override
     public void prompt(String node) {
-        agenda.after((long) Draws.logUniform(random, PROMPT_MIN_NANOS, PROMPT_MAX_NANOS), () -> workers.stream()
+        for (int left = random.nextInt(PROMPTED_MAX + 1); left > 0; left--) {
+            agenda.after((long) Draws.logUniform(random, PROMPT_MIN_NANOS, PROMPT_MAX_NANOS), () -> invokeOn(node));
+        }
+    }
+
+    private void invokeOn(String node) {
+        workers.stream()
                 .filter(worker -> !stopped && !worker.isBusy() && worker.node().equals(node))
                 .findFirst()
-                .ifPresent(worker -> generator.next(worker.index()).ifPresent(worker::invoke)));
+                .ifPresent(worker -> generator.next(worker.index()).ifPresent(worker::invoke));
     }
 
     private void due() {

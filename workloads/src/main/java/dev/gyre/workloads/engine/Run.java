@@ -234,11 +234,10 @@ public final class Run<I, O> {
             return;
         }
         switch (plan.faults().guidance()) {
-            case NONE -> {}
-            case FAULTS -> nemesis.guide(plan.random(), node -> {});
-            case FAULTS_AND_REQUESTS -> nemesis.guide(plan.random(), operations::prompt);
+            case NONE -> nemesis.start(kinds, plan.random());
+            case FAULTS -> nemesis.startGuided(kinds, plan.random(), node -> {});
+            case FAULTS_AND_REQUESTS -> nemesis.startGuided(kinds, plan.random(), operations::prompt);
         }
-        nemesis.start(kinds, plan.random());
     }
 
     private FaultType forRun(FaultType type) {
@@ -253,7 +252,10 @@ public final class Run<I, O> {
                     workload,
                     schedule.get().requests());
         }
-        var generator = workload.generator(plan.random().fork("operations"));
+        var random = plan.random().fork("operations");
+        var generator = plan.faults().guidance() == RunPlan.Guidance.NONE
+                ? workload.generator(random)
+                : workload.revealingGenerator(random);
         return new RandomOperationScheduler<>(
                 cluster.agenda(), List.copyOf(workers), generator, plan.random().fork("pauses"), plan.load());
     }

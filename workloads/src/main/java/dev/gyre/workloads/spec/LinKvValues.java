@@ -2,6 +2,7 @@ package dev.gyre.workloads.spec;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -31,6 +32,11 @@ final class LinKvValues {
             return seen;
         }
         return Math.max(0, counts.getOrDefault(key, 0L) - 1 - random.nextInt(RECENT));
+    }
+
+    /** Returns the value that clients saw last, if they have seen any. */
+    Optional<Long> lastSeen(long key) {
+        return Optional.ofNullable(lastSeen.get(key));
     }
 
     /** Notes a value that a successful operation has read or written. */

@@ -57,6 +57,24 @@ final class LinKvWorkload implements WorkloadSpec<Keyed<Long, Input<JsonNode>>, 
         return worker -> Optional.of(draw(keys.keyOf(worker), random));
     }
 
+    /**
+     * Prefers a compare-and-set from the value seen last. It both checks and changes the state, and unlike a write it
+     * preserves a difference between replicas.
+     */
+    @Override
+    public Generator<Keyed<Long, Input<JsonNode>>> revealingGenerator(RandomGenerator random) {
+        return worker -> {
+            long key = keys.keyOf(worker);
+            if (random.nextBoolean()) {
+                return Optional.of(draw(key, random));
+            }
+            var next = number(values.fresh(key));
+            var seen = values.lastSeen(key);
+            Input<JsonNode> update = seen.isPresent() ? new Cas<>(number(seen.get()), next) : new Write<>(next);
+            return Optional.of(new Keyed<>(key, update));
+        };
+    }
+
     @Override
     public Generator<Keyed<Long, Input<JsonNode>>> probeGenerator(RandomGenerator random) {
         return worker -> Optional.of(

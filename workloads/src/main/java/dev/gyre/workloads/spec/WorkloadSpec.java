@@ -27,6 +27,11 @@ public interface WorkloadSpec<I, O> {
     /** Returns the generator for the main part of the run. */
     Generator<I> generator(RandomGenerator random);
 
+    /** Returns the generator for a run in which few operations succeed, so that each should reveal as much as it can. */
+    default Generator<I> revealingGenerator(RandomGenerator random) {
+        return generator(random);
+    }
+
     /**
      * Returns the generator of the final operations, which run after the faults are healed and the cluster has
      * recovered, if the workload has any.

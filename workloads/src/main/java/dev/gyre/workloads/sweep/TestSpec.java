@@ -124,7 +124,7 @@ public record TestSpec(String workload, Cluster cluster, Load load, Checks check
                 cluster.faults.names().contains(Rescaler.NAME),
                 nanos(cluster.nemesisInterval, world.nemesisIntervalSeconds()),
                 cluster.faults.named().stream()
-                        .filter(name -> chosen.contains(name) || name.equals(Rescaler.NAME))
+                        .filter(name -> (chosen.contains(name) && !world.isGuided()) || name.equals(Rescaler.NAME))
                         .toList(),
                 allowed,
                 guidance(world));
