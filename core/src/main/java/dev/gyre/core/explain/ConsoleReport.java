@@ -101,8 +101,8 @@ public final class ConsoleReport {
             case FAILURE -> 5;
             case SEND -> effect.message() != null && effect.message().isToClient() ? 4 : 3;
             case WRITE -> 2;
-            case LOG -> 1;
-            case SYNC, TIMER, SIGNAL -> 0;
+            case LOG, SIGNAL -> 1;
+            case SYNC, TIMER -> 0;
         };
     }
 

@@ -20,4 +20,13 @@ record Effect(Kind kind, String text, List<SourceLine> stack, @Nullable Transmis
         LOG,
         FAILURE
     }
+
+    /** Describes the effect without its values. */
+    String type() {
+        return switch (kind) {
+            case SEND -> text;
+            case SIGNAL -> text.split("\\(", 2)[0];
+            case WRITE, SYNC, TIMER, LOG, FAILURE -> kind.name();
+        };
+    }
 }

@@ -17,7 +17,7 @@ final class Habits {
     /** The number of repetitions from which a step or the change of a field is routine. */
     private static final int ROUTINE = 8;
 
-    private static final Pattern NUMBER = Pattern.compile("\\d+");
+    private static final Pattern VALUES = Pattern.compile("\\d+|\\(.*");
 
     private final IdentityHashMap<Step, Behavior> behaviors = new IdentityHashMap<>();
     private final Map<Behavior, Integer> behaviorCounts = new LinkedHashMap<>();
@@ -38,8 +38,8 @@ final class Habits {
             fields.forEach(field -> fieldCounts.merge(field, step.isStart() ? 0 : 1, Integer::sum));
             var effects = new LinkedHashSet<Object>();
             step.effects.forEach(effect -> effects.add(
-                    List.of(effect.message() == null ? effect.kind().name() : effect.text(), effect.stack())));
-            var event = NUMBER.matcher(step.label).replaceAll("");
+                    List.of(effect.type(), effect.stack())));
+            var event = VALUES.matcher(step.label).replaceAll("");
             var behavior = known.computeIfAbsent(new Behavior(event, fields, effects), Function.identity());
             behaviors.put(step, behavior);
             behaviorCounts.merge(behavior, 1, Integer::sum);

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Picks the few steps that explain a failure.
@@ -23,6 +24,7 @@ import java.util.regex.Pattern;
 final class Ranking {
     private static final int PICKS_MAX = 16;
     private static final int CHAIN_MAX = 8;
+    private static final int SILENT_TICKS_MIN = 8;
 
     private static final double SYMPTOM = 200;
     private static final double EVIDENCE = 60;
@@ -65,6 +67,8 @@ final class Ranking {
         ranking.weighDisorder();
         ranking.weighCrashes();
         ranking.weighRegressions();
+        ranking.weighSilence();
+        ranking.weighRareEvents();
         return ranking.pick();
     }
 
@@ -112,7 +116,7 @@ final class Ranking {
                 add(step, fault, "");
                 fault *= 0.85;
             } else if (step.involvesClient()) {
-                add(step, operation, "");
+                add(step, habits.makesProgress(step) ? operation : operation / 2, "");
                 operation *= 0.85;
                 if (step.received != null && step.received.isFromClient() && mentions.areIn(step.received)) {
                     add(step, mentioned, "");
@@ -150,6 +154,12 @@ final class Ranking {
 
     /** Weighs the news that had not reached the nodes on which the failure arose. Retries count once. */
     private void weighMissingMessages() {
+        var heardUpTo = new TreeMap<String, Long>();
+        for (var step : steps) {
+            if (step.received != null && habits.makesProgress(step)) {
+                heardUpTo.merge(step.received.src + " " + step.node, step.received.sentNanos, Math::max);
+            }
+        }
         var seen = new TreeSet<String>();
         for (var step : steps) {
             for (var message : step.sent()) {
@@ -159,7 +169,8 @@ final class Ranking {
                 }
                 boolean isOfSymptom = step.kind != Step.Kind.TIMER
                         && chain(step).stream().anyMatch(symptoms.steps()::contains);
-                if (seen.add(String.join(" ", message.src, message.dest, message.type, "" + isOfSymptom))) {
+                boolean isSuperseded = message.sentNanos < heardUpTo.getOrDefault(message.src + " " + message.dest, 0L);
+                if ((isOfSymptom || !isSuperseded) && seen.add(String.join(" ", message.src, message.dest, message.type, "" + isOfSymptom))) {
                     add(
                             step,
                             isOfSymptom ? EVIDENCE : habits.isRoutine(step) ? CONTEXT / 2 : CONTEXT,
@@ -190,14 +201,18 @@ final class Ranking {
             var same = hasEffect ? bodies.put(link + " " + message.type + message.body, step) : null;
             if (!message.deliveries.getFirst().equals(step)) {
                 if (hasEffect) {
-                    found.add(new Pick(step, "duplicate of #" + message.deliveries.getFirst().number));
+                    var why = "duplicate of #" + message.deliveries.getFirst().number;
+                    add(step, 2 * EVIDENCE * habits.upheaval(step), why);
                 }
             } else if (same != null && !message.body.isEmpty() && message.inReplyTo < 0) {
-                found.add(new Pick(step, "same message as in #" + same.number));
+                add(step, EVIDENCE * habits.upheaval(step), "same message as in #" + same.number);
             } else if (hasEffect && message.sentNanos < restarts.getOrDefault(step.node, 0L)) {
                 found.add(new Pick(step, "sent before the restart"));
             } else if (!overtaker.equals(step) && !habits.isRoutine(step)) {
                 found.add(new Pick(step, "overtaken by #" + overtaker.number));
+                if (readers.containsKey(step.node) && mentions.areIn(message)) {
+                    add(overtaker, HINT * habits.rarity(step), "");
+                }
             }
         }
         byType.values().forEach(found -> found.forEach(pick -> add(pick.step, HINT / found.size(), pick.why)));
@@ -256,6 +271,40 @@ final class Ranking {
         });
     }
 
+    /** Weighs the moment from which a periodic timer no longer sends anything, as when a node waits forever. */
+    private void weighSilence() {
+        var ticks = new TreeMap<String, List<Step>>();
+        for (var step : steps) {
+            if (step.kind == Step.Kind.TIMER && readers.containsKey(step.node)) {
+                ticks.computeIfAbsent(step.node + " " + step.label, absent -> new ArrayList<>()).add(step);
+            }
+        }
+        for (var all : ticks.values()) {
+            int silent = (int) all.reversed().stream().takeWhile(tick -> tick.sent().isEmpty()).count();
+            if (silent >= SILENT_TICKS_MIN && silent < all.size()) {
+                add(all.get(all.size() - silent - 1), HINT, "");
+                add(all.get(all.size() - silent), HINT, "from here on, this timer sends nothing");
+            }
+        }
+    }
+
+    /** Weighs timeouts and signals that hardly ever occur, because the code that handles them hardly ever runs. */
+    private void weighRareEvents() {
+        var byType = new TreeMap<String, List<Step>>();
+        for (var step : steps) {
+            var timer = step.kind == Step.Kind.TIMER ? Stream.of(habits.of(step).event()) : Stream.<String>empty();
+            var signals = step.effects.stream().filter(effect -> effect.kind() == Effect.Kind.SIGNAL).map(Effect::type);
+            Stream.concat(timer, signals)
+                    .forEach(type -> byType.computeIfAbsent(type, absent -> new ArrayList<>()).add(step));
+        }
+        for (var all : byType.values()) {
+            for (var step : all) {
+                double weight = readers.containsKey(step.node) ? 2 * EVIDENCE : EVIDENCE;
+                add(step, past.get(step.number) ? Math.min(EVIDENCE, weight / all.size()) : 0, "");
+            }
+        }
+    }
+
     private List<Pick> pick() {
         var weights = new LinkedHashMap<Step, Double>();
         clues.forEach((step, all) -> weights.put(step, all.values().stream().reduce(0.0, Double::sum)));
@@ -275,7 +324,7 @@ final class Ranking {
 
     private String strongestReason(Step step) {
         return Objects.requireNonNull(clues.get(step)).entrySet().stream()
-                .filter(clue -> !clue.getKey().isEmpty())
+                .filter(clue -> !clue.getKey().isEmpty() && clue.getValue() >= NEGLIGIBLE)
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)
                 .orElse("");

@@ -25,9 +25,10 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) 
                 return new Symptoms(List.of(step), Stream.ofNullable(step.received).toList(), true);
             }
         }
+        long endNanos = blamed.stream().mapToLong(Blame::completedNanos).max().orElse(Long.MAX_VALUE);
         var replies = new TreeMap<String, Transmission>();
         run.messages.stream()
-                .filter(Transmission::isToClient)
+                .filter(message -> message.isToClient() && message.sentNanos <= endNanos)
                 .forEach(reply -> replies.putIfAbsent(reply.dest + " " + reply.inReplyTo, reply));
         Function<Transmission, Optional<Transmission>> replyTo =
                 request -> Optional.ofNullable(replies.get(request.src + " " + request.id));

@@ -51,8 +51,9 @@ class Run {
       step.sent = step.effects.map(effect => effect.message).filter(Boolean);
       step.messages = step.received ? [step.received, ...step.sent] : step.sent;
       step.received?.deliveries.push(step);
-      // A heartbeat that has an effect keeps its sender in view.
+      // A heartbeat that has an effect keeps its sender in view, and a key step its receivers.
       if (step.trigger && step.received && (step.isPick || !step.isRoutine)) step.trigger.isRoutine = false;
+      if (step.received && step.trigger?.isPick) step.isRoutine = false;
     }
   }
 

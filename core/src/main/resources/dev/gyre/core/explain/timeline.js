@@ -149,7 +149,7 @@ function drawOverview(run, last, selected, onSelect) {
     svg('text', {x: '2.5%', y: 11}, seconds(start)),
     svg('text', {x: '97.5%', y: 11, 'text-anchor': 'end'}, seconds(end)),
     bars,
-    svg('line', {class: 'cursor', x1: cursor, x2: cursor, y1: 0, y2: '100%'}),
+    svg('line', {class: 'cursor', x1: cursor, x2: cursor, y1: 13, y2: '100%'}),
     run.picks.map(step => svg('circle', {
       class: `marker ${step === run.failure ? 'failure' : step === run.noReturn ? 'no-return' : ''}`,
       cx: `${share(step.at)}%`, cy: 20, r: 3.5, click: () => onSelect(step),

@@ -2,8 +2,10 @@ package dev.gyre.core.explain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
 
 import dev.gyre.core.MemoryStorage;
+import dev.gyre.core.Timer;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -98,6 +100,23 @@ class ExplanationTest {
         var read = run.read("n1", 9);
 
         assertThat(top(2, run)).containsExactly(read, counted);
+    }
+
+    @Test
+    void timerThatFallsSilentIsShown() {
+        var run = new ScriptedRun(3);
+        var timer = mock(Timer.class);
+        var ticks = IntStream.range(0, 60)
+                .mapToObj(i -> run.step("n1", store -> {
+                    run.recorder.node("n1").timerFired(timer);
+                    if (i < 30) {
+                        run.send("n1", "n0", "pull", Map.of());
+                    }
+                }))
+                .toList();
+        var read = run.read("n1", 1);
+
+        assertThat(top(3, run)).containsExactlyInAnyOrder(read, ticks.get(29), ticks.get(30));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.gyre.workloads.shrink;
 
+import dev.gyre.core.Outcome;
 import dev.gyre.core.explain.Blame;
 import dev.gyre.core.explain.Replayable;
 import dev.gyre.core.explain.Rerun;
@@ -59,12 +60,20 @@ public record FailedRun(ScriptRunner runner, Optional<Script> script, RunResult<
                 .filter(Story.Step::isBlamed)
                 .map(step -> step.operation().orElseThrow())
                 .toList();
-        return run.history().stream()
+        var named = run.history().stream()
                 .filter(operation -> run.failure().isEmpty() && indexes.contains(operation.index()))
+                .toList();
+        // A concurrent operation that times out much later is not where the run went wrong.
+        long failedNanos = named.stream()
+                .filter(operation -> !(operation.outcome() instanceof Outcome.Unknown))
+                .mapToLong(operation -> operation.completedNanos())
+                .max()
+                .orElse(Long.MAX_VALUE);
+        return named.stream()
                 .map(operation -> new Blame(
                         run.nodeOf(operation.process()).orElse(""),
                         operation.invokedNanos(),
-                        operation.completedNanos()))
+                        Math.min(failedNanos, operation.completedNanos())))
                 .toList();
     }
 
