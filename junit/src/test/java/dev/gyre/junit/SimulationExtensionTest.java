@@ -122,7 +122,7 @@ class SimulationExtensionTest {
                     .contains("/seed-1.html")
                     .contains("(CounterSimulationTest.java:")
                     .endsWith("Replay: mvn test -Dtest='CounterSimulationTest#totalIsTheSumOfAllAdds' -Dgyre.seed=1");
-            assertThat(failure.getMessage().lines()).hasSizeLessThan(20);
+            assertThat(String.valueOf(failure.getMessage()).lines()).hasSizeLessThan(20);
         });
         assertThat(KEPT.read()).hasValue(1);
 

@@ -1,6 +1,7 @@
 package dev.gyre.core.explain;
 
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,12 @@ record Change(String path, @Nullable String before, @Nullable String after) {
     /** Returns whether this is the size of a collection, whose entries have changes of their own. */
     boolean isSize() {
         return Objects.requireNonNullElse(after, String.valueOf(before)).startsWith(Snapshot.SIZE);
+    }
+
+    /** Returns whether this field appeared or disappeared with its object, whose path is among {@code changed}. */
+    boolean isImpliedBy(Set<String> changed) {
+        int dot = path.lastIndexOf('.');
+        return (before == null || after == null) && dot > 0 && changed.contains(path.substring(0, dot));
     }
 
     String describe() {

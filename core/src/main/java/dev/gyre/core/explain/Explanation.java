@@ -6,7 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /** A recorded run with its analysis: where it failed, what happened before that, and which steps matter most. */
 public final class Explanation {
@@ -40,9 +42,11 @@ public final class Explanation {
         this.picks = new ArrayList<>(Ranking.of(run.steps, symptoms, past, habits, mentions));
     }
 
-    /** Returns the changes of a step without the sizes of collections, the most telling first. */
+    /** Returns the changes of a step that do not follow from others, the most telling first. */
     List<Change> changes(Step step) {
+        var paths = step.changes.stream().map(Change::path).collect(Collectors.toCollection(TreeSet::new));
         return habits.notable(step).stream()
+                .filter(change -> !change.isImpliedBy(paths))
                 .sorted(Comparator.comparing(change -> mentions.match(change) < 1))
                 .toList();
     }

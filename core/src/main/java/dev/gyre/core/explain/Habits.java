@@ -85,11 +85,24 @@ final class Habits {
         return switch (step.kind) {
             case START, RESTART, CRASH, FAULT -> false;
             case MESSAGE, TIMER, SYNC, TASK ->
-                (behaviorCounts.getOrDefault(of(step), 0) >= ROUTINE || (step.received == null && step.effects.isEmpty()))
+                (behaviorCounts.getOrDefault(of(step), 0) >= ROUTINE || isIdle(step))
                         && !makesProgress(step)
-                        && !step.involvesClient()
+                        && !servesClient(step)
                         && !step.has(Effect.Kind.WRITE);
         };
+    }
+
+    /** Returns whether a step does nothing, or only the housekeeping of an embedded Raft group. */
+    private static boolean isIdle(Step step) {
+        if (step.label.startsWith("raft_") || step.label.equals(NodeRecorder.INTERNAL_TIMER)) {
+            return step.changes.isEmpty() && step.effects.stream().allMatch(effect -> effect.stack().isEmpty());
+        }
+        return step.received == null && step.effects.isEmpty();
+    }
+
+    /** A cluster that is stuck refuses hundreds of probes, which would hide how it got there. */
+    private static boolean servesClient(Step step) {
+        return step.involvesClient() && step.sent().stream().noneMatch(reply -> reply.type.equals("error"));
     }
 
     private int count(Step step, Change change) {

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * only the messages are known, and its steps are inferred from them.
  */
 public final class NodeRecorder implements LoopObserver, Inspector {
+    static final String INTERNAL_TIMER = "internal timer";
+
     /** Bounds the record of a step that loops. */
     private static final int EFFECTS_MAX = 200;
 
@@ -168,7 +170,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     @Override
     public void signalled(Object signal) {
         if (isInternal(signal.getClass())) {
-            nameTimer("internal timer");
+            nameTimer(INTERNAL_TIMER);
         } else if (hasRoom()) {
             var text = ValueText.of(signal, SIGNAL_MAX);
             if (!nameTimer("timer " + text)) {

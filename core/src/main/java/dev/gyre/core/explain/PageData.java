@@ -3,9 +3,9 @@ package dev.gyre.core.explain;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.codec.Json;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -60,8 +60,9 @@ final class PageData {
                 .add(explanation.past.get(step.number) ? 1 : 0)
                 .add(explanation.habits.isRoutine(step) ? 1 : 0)
                 .add(micros(step.untilNanos));
-        var changes = new ArrayList<>(explanation.changes(step));
-        step.changes.stream().filter(Change::isSize).forEach(changes::add);
+        var changes = new LinkedHashSet<>(explanation.changes(step));
+        row.add(changes.isEmpty() ? step.changes.size() : changes.size()); // the rest only keep the state complete
+        changes.addAll(step.changes);
         fill(row.addArray(), changes, (cells, change) -> cells.add(text(change.path()))
                 .add(text(change.before()))
                 .add(text(change.after())));

@@ -59,7 +59,7 @@ record RecordedStorage(Storage storage, NodeRecorder recorder) implements Storag
     }
 
     private static <T> Promise<T> observed(Promise<T> sync, Consumer<Outcome<?>> observer) {
-        sync.whenDone(observer::accept);
+        sync.whenDone(observer);
         return sync;
     }
 

@@ -8,7 +8,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The steps at which a failure became visible.
@@ -22,7 +21,7 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) 
     static Symptoms of(Recorder run, List<Blame> blamed) {
         for (var step : run.steps) {
             if (step.has(Effect.Kind.FAILURE)) {
-                return new Symptoms(List.of(step), Stream.ofNullable(step.received).toList(), true);
+                return new Symptoms(List.of(step), step.received == null ? List.of() : List.of(step.received), true);
             }
         }
         long endNanos = blamed.stream().mapToLong(Blame::completedNanos).max().orElse(Long.MAX_VALUE);

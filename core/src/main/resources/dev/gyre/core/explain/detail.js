@@ -42,8 +42,7 @@ class Detail {
   show(step) {
     const {replay, stop} = this.run.data;
     const runsCode = step.kind !== 'fault' && step.kind !== 'crash';
-    const changes = step.kind === 'start' ? [] : step.changes.filter(change =>
-      !isSize(change) || !step.changes.some(entry => entry.path.startsWith(`${change.path}[`)));
+    const changes = step.kind === 'start' ? [] : step.changes.slice(0, step.notable);
     const located = step.effects.filter(effect => effect.stack.length);
     const opened = ['failure', 'send', 'write'].map(kind => located.find(effect => effect.kind === kind)).find(Boolean);
     const faults = this.run.faults.filter(fault => fault.number < step.number && step.at < fault.until);
@@ -90,7 +89,9 @@ class Detail {
     const previous = this.run.lastChange(step.node, path, step.number - 1);
     return html('div', {class: 'field'},
       previous ? this.link(previous.step, path, 'Go to the previous change') : span('', path),
-      span('value', before && html('del', {}, before), ' ', after ? html('ins', {}, after) : span('muted', 'removed')));
+      span('value',
+        before && [html('del', {}, before), ' → '],
+        after ? html('ins', {}, after) : span('muted', 'removed')));
   }
 
   effect({kind, text, stack, message}, isOpen) {

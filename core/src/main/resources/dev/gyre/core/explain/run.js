@@ -1,7 +1,6 @@
 // The recorded run, as PageData.java writes it, and the questions that the page asks about it.
 
 const isClient = id => id.startsWith('c');
-const isSize = change => (change.after ?? change.before).startsWith('size ');
 
 class Run {
   constructor(data) {
@@ -14,9 +13,10 @@ class Run {
       src: text(src), dest: text(dest), type: text(type), body: text(body), loss: text(loss), deliveries: [],
     }));
     this.steps = data.steps.map((row, index) => {
-      const [at, node, kind, label, received, trigger, isPast, isRoutine, until, changes, effects, unsynced] = row;
+      const [at, node, kind, label, received, trigger, isPast, isRoutine, until, notable, changes, effects, unsynced]
+        = row;
       return {
-        number: data.first + index, at, trigger, isPast, isRoutine, unsynced,
+        number: data.first + index, at, trigger, isPast, isRoutine, notable, unsynced,
         node: text(node), kind: text(kind), label: text(label),
         received: this.messages[received],
         until: until < 0 ? Infinity : until,
