@@ -64,7 +64,7 @@ public final class ConsoleReport {
     }
 
     private String mark(Step step) {
-        if (explanation.symptoms.isExact() && explanation.symptoms.steps().contains(step)) {
+        if (explanation.symptoms.steps().contains(step)) {
             return "►";
         }
         return explanation.noReturn.point().filter(step::equals).isPresent() ? "◆" : " ";

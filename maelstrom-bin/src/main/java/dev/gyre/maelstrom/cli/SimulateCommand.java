@@ -256,6 +256,7 @@ final class SimulateCommand extends Subcommand {
         console.print("");
         if (shrunk.isPresent()) {
             printShrunk(shrunk.get());
+            printReplay("Run the whole seed again:", report.folder());
         } else {
             withPage(report, settings, nodes, Optional.empty()).steps().forEach(console::print);
             printReplay("Run it again:", report.folder());
