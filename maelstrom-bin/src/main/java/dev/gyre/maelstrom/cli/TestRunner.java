@@ -189,7 +189,7 @@ record TestRunner(Path store, Console console) {
         var replay = "maelstrom replay " + ReplayCommand.quoted(report.folder.path().toAbsolutePath());
         var page = new FailurePage(
                 settings.workload() + ", seed " + settings.plan().random().seed(),
-                String.join("\n", report.results.sentences()),
+                String.join("\n", FailedRun.briefly(report.run, report.results)),
                 replay,
                 canStop ? replay + " --stop-at " : "");
         var lines = new ArrayList<>(ConsoleReport.lines(explanation));

@@ -77,7 +77,7 @@ public record FailedRun(ScriptRunner runner, Optional<Script> script, RunResult<
                 .toList();
     }
 
-    /** Returns the sentences to print above the steps of a shrunk run. The steps replace a checker's context. */
+    /** Returns the sentences to show above the steps of a run, which replace a checker's context. */
     public static List<String> briefly(RunResult<?, ?> run, Results results) {
         return run.failure().isEmpty() && run.stall().isEmpty() ? results.sentences().subList(0, 1) : results.sentences();
     }
