@@ -48,6 +48,7 @@ class LayersTest {
             "dev.gyre.core.simulation.ScenarioWorld",
             "dev.gyre.core.simulation.FaultSettings",
             "dev.gyre.core.simulation.Attempt",
+            "dev.gyre.core.simulation.RunLog",
             "dev.gyre.core.simulation.FailureReport",
             "dev.gyre.raft.RaftService",
             "dev.gyre.raft.RaftGroups",

@@ -375,9 +375,7 @@ public final class RaftService<E> {
      * founding another group, whose entries would be applied to the wrong state.
      *
      * <pre>{@code
-     * raft.persistsItself(store.index(), store.groupNumber(), this::checkpoint);
-     * // for each committed entry, and likewise after a restore:
-     * store.apply(committed.entry(), committed.index(), raft.groupNumber());
+     * raft.persistsItself(state.index, state.groupNumber, this::checkpoint);
      * }</pre>
      *
      * @param groupNumber the {@link #groupNumber} that was stored with {@code appliedIndex}, or 0 if there is none

@@ -46,10 +46,6 @@ public record CheckResult(Validity validity, String sentence, SequencedMap<Strin
      * Returns the name of what the sentence explains, which stays the same between releases. Gyre's checkers give one
      * to every result that is not valid, as the detail {@code kind}.
      *
-     * <pre>{@code
-     * boolean needsLargerBudget = result.kind().equals(Optional.of("budget-exceeded"));
-     * }</pre>
-     *
      * <p>The kind of an invalid result is the name of its anomaly, such as {@code lost-add} or {@code G1a}, which each
      * checker documents. That of an unknown result is one of these:
      *

@@ -118,10 +118,6 @@ public final class Invariants<T> {
     /**
      * Adds a condition that holds for the running nodes together.
      *
-     * <pre>{@code
-     * invariants.together("one token", nodes -> nodes.values().stream().filter(node -> node.hasToken).count() <= 1)
-     * }</pre>
-     *
      * @param condition receives the services by node id. Paused nodes are included, but not those that are down or have
      *     not started yet. It is not evaluated while a slow step puts one node ahead of the others in time
      */

@@ -409,10 +409,6 @@ public final class Simulation<M, S> {
      * Adds invariants that are checked after every step of the cluster's nodes, besides those that the service's class
      * {@linkplain Invariants#declaredBy declares}. A run fails if they are for another class than a node's service.
      *
-     * <pre>{@code
-     * simulation.invariants(Invariants.of(Counter.class).neverDecreases("total", Counter::total));
-     * }</pre>
-     *
      * @since 0.4.0
      */
     public Simulation<M, S> invariants(Invariants<?> added) {
@@ -461,10 +457,6 @@ public final class Simulation<M, S> {
      * stepped through. The default is the system property {@code gyre.pages}, or the build's folder in a
      * {@code @SimulationTest}. Without either, no page is written.
      *
-     * <pre>{@code
-     * simulation.pages(Path.of("target/failures")).test(scenario);
-     * }</pre>
-     *
      * @param folder the folder, which is created when it is needed
      * @since 0.4.0
      */
@@ -477,10 +469,6 @@ public final class Simulation<M, S> {
      * Chooses a step of the failure's report at which a debugger can stop. Just before that step, the simulator throws
      * and catches {@code dev.gyre.core.explain.StepReached}, and during it {@link #isAtStep} is true. Shrinking then
      * has no time limit. The default is the system property {@code gyre.step}.
-     *
-     * <pre>{@code
-     * simulation.replaying(7).stopAtStep(42).test(scenario);
-     * }</pre>
      *
      * @throws IllegalArgumentException if {@code step} is less than 1
      * @since 0.4.0

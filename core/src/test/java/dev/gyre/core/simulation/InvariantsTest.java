@@ -3,7 +3,12 @@ package dev.gyre.core.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.gyre.core.Event;
+import dev.gyre.core.Network;
+import dev.gyre.core.NodeContext;
+import dev.gyre.core.Service;
 import dev.gyre.core.simulation.ScriptedNodes.Puppet;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -150,5 +155,40 @@ class InvariantsTest {
         assertThatIllegalArgumentException().isThrownBy(() -> Invariants.declaredBy(NotStatic.class)).withMessageContaining("NotStatic");
         assertThatIllegalArgumentException().isThrownBy(() -> NONE.always("twice", it -> true).always("twice", it -> true)).withMessageContaining("twice");
         assertThatIllegalArgumentException().isThrownBy(() -> new ScriptedNodes(Invariants.of(String.class)).start("n0")).withMessageContainingAll("String", "Puppet");
+    }
+
+    /** The node of the example in the Javadoc. Each one considers itself the leader of the first term. */
+    static final class RaftNode implements Service<RaftNode.Vote, Void> {
+        record Vote() {}
+
+        final String id;
+        final List<String> log = new ArrayList<>();
+        final boolean isLeader = true;
+        final long term = 1;
+        final int committed = 0;
+        final int applied = 0;
+
+        RaftNode(NodeContext<Vote, Void> node) {
+            id = node.nodeId();
+        }
+
+        static Invariants<RaftNode> invariants() {
+            return Invariants.of(RaftNode.class)
+                    .always("applies only committed entries", node -> node.applied <= node.committed)
+                    .neverDecreases("commit index", node -> node.committed)
+                    .neverDecreasesAcrossRestarts("term", node -> node.term)
+                    .agreeOn("leader of each term", node -> node.isLeader ? Map.of(node.term, node.id) : Map.of())
+                    .agreeOnPrefix("committed entries", node -> node.log.subList(0, node.committed));
+        }
+
+        @Override
+        public void step(Event<Vote, Void> event, Network<Vote> network) {}
+    }
+
+    @Test
+    void twoLeadersOfOneTermFailARunWithoutAnyClient() {
+        assertThatThrownBy(() -> Simulation.of(RaftNode.Vote.class, RaftNode::new).run(1, run -> {}))
+                .cause()
+                .isInstanceOfSatisfying(BrokenInvariant.class, broken -> assertThat(broken.invariant()).isEqualTo("leader of each term"));
     }
 }
