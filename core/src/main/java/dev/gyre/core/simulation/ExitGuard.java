@@ -35,7 +35,7 @@ public final class ExitGuard implements AutoCloseable {
     private final Thread thread = Thread.currentThread();
     private final StepWatchdog watchdog = StepWatchdog.open();
     private final Timeline timeline;
-    private final ToIntFunction<Exit> report;
+    private final ToIntFunction<Stuck> report;
 
     /**
      * A step of a node that will never return.
@@ -47,7 +47,7 @@ public final class ExitGuard implements AutoCloseable {
      * @hidden
      */
     @Internal
-    public record Exit(String node, long atNanos, List<StackTraceElement> stack, boolean isEndless) {
+    public record Stuck(String node, long atNanos, List<StackTraceElement> stack, boolean isEndless) {
         /** Returns what the node did, as a phrase that follows its id. */
         public String what() {
             return isEndless ? EndlessStep.WHAT : "called System.exit";
@@ -67,7 +67,7 @@ public final class ExitGuard implements AutoCloseable {
         }
     }
 
-    private ExitGuard(Timeline timeline, ToIntFunction<Exit> report) {
+    private ExitGuard(Timeline timeline, ToIntFunction<Stuck> report) {
         this.timeline = timeline;
         this.report = report;
     }
@@ -78,10 +78,28 @@ public final class ExitGuard implements AutoCloseable {
      * @param report reports an exit and returns the status with which the JVM is halted. It runs on another thread,
      *     while the calling thread is stuck for good
      */
-    public static ExitGuard watch(Timeline timeline, ToIntFunction<Exit> report) {
+    public static ExitGuard open(Timeline timeline, ToIntFunction<Stuck> report) {
         var guard = new ExitGuard(timeline, report);
         OPEN.add(guard);
         return guard;
+    }
+
+    /**
+     * The node, the time and the stack of a {@link Stuck} step.
+     *
+     * @hidden
+     */
+    @Internal
+    public record Exit(String node, long atNanos, List<StackTraceElement> stack) {
+        /** Describes the step as a call of {@link System#exit}. */
+        public String describe() {
+            return new Stuck(node, atNanos, stack, false).describe();
+        }
+    }
+
+    /** Watches a run as {@link #open} does, for a report that need not know why a step is stuck. */
+    public static ExitGuard watch(Timeline timeline, ToIntFunction<Exit> report) {
+        return open(timeline, step -> report.applyAsInt(new Exit(step.node, step.atNanos, step.stack)));
     }
 
     private static void watchSteps() {
@@ -95,27 +113,27 @@ public final class ExitGuard implements AutoCloseable {
         }
     }
 
-    private Optional<Exit> endlessStep() {
+    private Optional<Stuck> endlessStep() {
         return watchdog.tick()
                 .flatMap(step -> timeline.runningNode()
-                        .map(node -> new Exit(node, timeline.nowNanos(), UserFrames.of(step), true)));
+                        .map(node -> new Stuck(node, timeline.nowNanos(), UserFrames.of(step), true)));
     }
 
     private static void inspect() {
         OPEN.forEach(guard -> guard.exit().ifPresent(guard::halt));
     }
 
-    private Optional<Exit> exit() {
+    private Optional<Stuck> exit() {
         var fromExit = Arrays.stream(thread.getStackTrace())
                 .dropWhile(frame -> !(frame.getClassName().equals(Runtime.class.getName())
                         && frame.getMethodName().equals("exit")))
                 .toList();
         return timeline.runningNode()
                 .filter(node -> !fromExit.isEmpty())
-                .map(node -> new Exit(node, timeline.nowNanos(), UserFrames.of(fromExit), false));
+                .map(node -> new Stuck(node, timeline.nowNanos(), UserFrames.of(fromExit), false));
     }
 
-    private void halt(Exit exit) {
+    private void halt(Stuck exit) {
         int status = 1;
         try {
             status = report.applyAsInt(exit);

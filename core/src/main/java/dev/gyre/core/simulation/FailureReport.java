@@ -81,7 +81,7 @@ final class FailureReport {
     }
 
     /** Prints that a step will never return, and returns the status with which the JVM should end. */
-    static int exited(long seed, ExitGuard.Exit exit, Optional<String> command) {
+    static int exited(long seed, ExitGuard.Stuck exit, Optional<String> command) {
         // Build tools replace System.err with a buffer, which they no longer empty when the JVM is ending.
         var console = new PrintStream(new FileOutputStream(FileDescriptor.err), true, System.err.charset());
         console.println("seed " + seed + " fails: " + exit.describe());

@@ -46,7 +46,7 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
         var world = script.map(drawn::following).orElse(drawn);
         var cluster = new SimulatedCluster(simulation, world, streams, runLog);
         var run = new SimulationRun<>(simulation, world, cluster, streams, runLog);
-        try (var guard = ExitGuard.watch(runLog.timeline(), exit -> FailureReport.exited(seed, exit, command));
+        try (var guard = ExitGuard.open(runLog.timeline(), exit -> FailureReport.exited(seed, exit, command));
                 var output = runLog.openOutput()) {
             if (simulation.isThorough() && script.isEmpty()) {
                 simulation.faults().plan().ifPresent(this::requireWithinChaos);

@@ -102,7 +102,7 @@ public final class Simulator {
                 run.result(), timeline.nowNanos(), run.traceHash(), run.schedule(), host.sometimes(), transcript, host.thrown());
 
         var output = NodeOutput.capture(timeline, line -> observer.log(line.atNanos(), line.node(), line.text()));
-        var guard = ExitGuard.watch(timeline, exit -> {
+        var guard = ExitGuard.open(timeline, exit -> {
             run.accept(StackTraces.exited(exit));
             return controls.onExit.applyAsInt(result.get());
         });

@@ -46,7 +46,7 @@ final class StackTraces {
     }
 
     /** Returns the event for a node whose step will never return. */
-    static NodeEvent.Ended exited(ExitGuard.Exit exit) {
+    static NodeEvent.Ended exited(ExitGuard.Stuck exit) {
         var cause = exit.isEndless() ? "endless step" : "System.exit";
         var place = place(exit.stack());
         var stack = lines(exit.isEndless() ? exit.advice() : cause, exit.stack());
