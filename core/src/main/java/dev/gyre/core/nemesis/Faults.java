@@ -43,6 +43,9 @@ public final class Faults {
     /** The fault that lets messages overtake each other. */
     public static final String REORDER = "reorder";
 
+    /** The fault that sets the time of day of a simulated node back. */
+    public static final String WALL_CLOCK = "wall-clock";
+
     /** The fault that suspends nodes. */
     public static final String PAUSE = "pause";
 

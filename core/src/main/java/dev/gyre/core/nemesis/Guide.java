@@ -37,6 +37,9 @@ final class Guide {
 
     private static final long BURST_NANOS = 12 * STRIKE_COST_NANOS;
 
+    /** One run in this many prompts the clients of all nodes at once, so that requests race with each other. */
+    private static final int RUNS_PER_CROWD = 6;
+
     /** The most moments of its victim by which a strike may be late. */
     private static final int LAG_MAX = 3;
 
@@ -76,10 +79,17 @@ final class Guide {
         this.faults = faults;
         this.random = random;
         this.hasMajority = hasMajority;
-        this.prompt = prompt;
+        this.prompt = random.nextInt(RUNS_PER_CROWD) == 1 ? crowd(target.nodes(), prompt) : prompt;
         finder = new MomentFinder(agenda, target.nodes(), this::consider);
         timeout = new Sequence(agenda);
         promptFocus = new Focus(random, true);
+    }
+
+    private static Consumer<String> crowd(List<String> nodes, Consumer<String> prompt) {
+        return node -> {
+            prompt.accept(node);
+            nodes.forEach(prompt);
+        };
     }
 
     /** Watches the nodes until they first serve a client, because the rules depend on how they communicate. */
@@ -147,6 +157,8 @@ final class Guide {
             unsettle(random.nextBoolean() ? leader() : moment.node());
         } else if (seesaw != null && seesaw.selects(moment)) {
             unsettle(moment.node());
+        } else if (seesaw != null && moment.hasServed()) {
+            seesaw.promptMinority();
         } else if (moment.sent().size() > 1 && promptFocus.selects(moment)) {
             prompt.accept(moment.node());
         }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Seesaw {
     /** The faults that a seesaw uses if the run has them. It needs the first. */
-    static final List<String> FAULTS = List.of(Faults.PARTITION, Faults.CLOG, Faults.KILL, Faults.LOST_WRITES);
+    static final List<String> FAULTS =
+            List.of(Faults.PARTITION, Faults.CLOG, Faults.KILL, Faults.LOST_WRITES, Faults.WALL_CLOCK);
 
     /** One swing in this many reunites the nodes, so that they catch up and their differences meet. */
     private static final int SWINGS_PER_REST = 5;
@@ -31,6 +32,7 @@ final class Seesaw {
     private final @Nullable FaultSwitch clog;
     private final @Nullable FaultSwitch kill;
     private final @Nullable FaultSwitch lostWrites;
+    private final @Nullable FaultSwitch wallClock;
     private List<String> away = List.of();
     private boolean awaitsMoment;
 
@@ -44,6 +46,7 @@ final class Seesaw {
         clog = faults.get(Faults.CLOG);
         kill = faults.get(Faults.KILL);
         lostWrites = faults.get(Faults.LOST_WRITES);
+        wallClock = faults.get(Faults.WALL_CLOCK);
     }
 
     /** Returns whether to swing at this moment, before the majority has served its clients. */
@@ -73,6 +76,21 @@ final class Seesaw {
             reboot(kill, pivot);
         }
         separate(away);
+        if (wallClock != null && !rests && random.nextBoolean()) {
+            rewind(wallClock, away.getFirst());
+        }
+    }
+
+    /** Sets the time of day of a leaving node back, so that a lease seems to last. */
+    private void rewind(FaultSwitch fault, String node) {
+        steps.then(fault::end).then(() -> fault.begin(WallClockFault.target(node, random)));
+    }
+
+    /** Makes clients ask the minority, which may not know what the majority has just told them. */
+    void promptMinority() {
+        if (!away.isEmpty() && random.nextInt(3) == 0) {
+            prompt.accept(away.getFirst());
+        }
     }
 
     private void loseWrites(FaultSwitch fault, String pivot) {

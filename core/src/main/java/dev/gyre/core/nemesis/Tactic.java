@@ -30,10 +30,14 @@ enum Tactic {
     REBOOT_ALL("power", Span.INSTANT),
     /** Lets the node run for a few more steps, none of which becomes durable. */
     LOSE_WRITES(Faults.LOST_WRITES, Span.SHORT),
+    /** Does the same for so long that other requests can see what will be lost. */
+    STALL(Faults.LOST_WRITES, Span.LONG),
     /** Suspends the node in the middle of an exchange. */
     PAUSE(Faults.PAUSE, Span.LONG),
     /** Makes a peer's timers fire, so that it competes with the node. */
     HURRY_PEER("clock", Span.INSTANT),
+    /** Makes the node's next timestamps precede its last. */
+    REWIND(Faults.WALL_CLOCK, Span.LONG),
     /** Holds back messages of one type, while others overtake them. */
     HOLD(Faults.REORDER, Span.LONG),
     /** Loses messages of one type. */
@@ -102,7 +106,8 @@ enum Tactic {
             case BRIDGE -> partition(PartitionShape.BRIDGE, node, peers);
             case MUTE, CLOG -> some(peers, random).map(peer -> node + LinkFault.TO + peer).toList();
             case DEAFEN -> some(peers, random).map(peer -> peer + LinkFault.TO + node).toList();
-            case REBOOT, KILL, RESTART, LOSE_WRITES, PAUSE -> List.of(node);
+            case REBOOT, KILL, RESTART, LOSE_WRITES, STALL, PAUSE -> List.of(node);
+            case REWIND -> WallClockFault.target(node, random);
             case REBOOT_ALL -> nodes;
             case HURRY_PEER -> {
                 long millis = (long) Draws.logUniform(random, JUMP_MIN_MILLIS, JUMP_MAX_MILLIS);

@@ -14,7 +14,7 @@ final class WallClockFault implements FaultType {
 
     @Override
     public String name() {
-        return "wall-clock";
+        return Faults.WALL_CLOCK;
     }
 
     @Override
@@ -30,7 +30,7 @@ final class WallClockFault implements FaultType {
         strike.accept(draw(suspect.map(List::of).orElse(target.nodes()), random));
     }
 
-    private static List<String> target(String node, RandomGenerator random) {
+    static List<String> target(String node, RandomGenerator random) {
         return List.of(node + FaultArguments.SEPARATOR + -(long) Draws.logUniform(random, MIN_MILLIS, MAX_MILLIS));
     }
 

@@ -146,8 +146,7 @@ public record FaultSelection(List<String> names) {
         return switch (name) {
             case Faults.PARTITION -> 0.9;
             case Faults.KILL, Faults.CLOG, Faults.REORDER -> 0.55;
-            case Faults.LOST_WRITES, Faults.DUPLICATE, Faults.LOSS -> 0.4;
-            case "wall-clock" -> 0.2; // which follows the victims of the guide
+            case Faults.LOST_WRITES, Faults.DUPLICATE, Faults.LOSS, Faults.WALL_CLOCK -> 0.4;
             default -> Faults.canBeGuided(name) ? 0.2 : 0.03;
         };
     }

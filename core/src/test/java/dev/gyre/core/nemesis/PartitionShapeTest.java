@@ -44,6 +44,20 @@ class PartitionShapeTest {
         }
     }
 
+    @Test
+    void bridgeLeavesEachHalfAMajority() {
+        var target = new Target(5);
+        target.apply(PartitionShape.BRIDGE, 1);
+        assertThat(target.heard()).containsExactlyInAnyOrder(3, 3, 3, 3, 5);
+    }
+
+    @Test
+    void minorityLeavesAMajorityOfAnEvenNumber() {
+        var target = new Target(6);
+        target.apply(PartitionShape.MINORITY, 1);
+        assertThat(target.heard()).containsExactlyInAnyOrder(2, 2, 4, 4, 4, 4);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "ONE,2,1",

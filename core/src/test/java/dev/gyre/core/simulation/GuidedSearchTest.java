@@ -1,0 +1,176 @@
+package dev.gyre.core.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.core.Event;
+import dev.gyre.core.nemesis.ScheduledFault;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the runs whose faults are aimed at the steps of the nodes. */
+class GuidedSearchTest {
+    private static final long MILLISECOND = 1_000_000;
+
+    public sealed interface Msg {
+        record Beat() implements Msg {}
+
+        record Vote() implements Msg {}
+    }
+
+    private record Step(String node, Msg message, long nanos) {}
+
+    private final List<Step> sent = new ArrayList<>();
+    private final List<Step> received = new ArrayList<>();
+
+    /** Each node sends about eight beats for each vote. */
+    private final Simulation<Msg, Msg> cluster = Simulation.<Msg, Msg>of(Msg.class, node -> {
+                node.timers().every(Duration.ofMillis(251), new Msg.Beat());
+                node.timers().every(Duration.ofSeconds(2), new Msg.Vote());
+                return (event, network) -> {
+                    if (event instanceof Event.Signal(var message)) {
+                        network.broadcast(message);
+                    }
+                };
+            })
+            .nodes(3)
+            .latency(Latency.constant(Duration.ofMillis(1)))
+            .chaos(Duration.ofSeconds(11))
+            .settle(Duration.ZERO);
+
+    private Attempt run(long seed, Optional<ScenarioScript> script) {
+        sent.clear();
+        received.clear();
+        Scenario<Msg> scenario = run -> run.observe(new SimulatedNetwork.Observer() {
+            @Override
+            public void sent(long number, Letter letter) {
+                sent.add(new Step(letter.src(), (Msg) letter.payload(), run.nowNanos()));
+            }
+
+            @Override
+            public void received(long number, Letter letter) {
+                received.add(new Step(letter.src() + ">" + letter.dest(), (Msg) letter.payload(), run.nowNanos()));
+            }
+        });
+        return new ScenarioRunner<>(cluster, scenario).attempt(new RandomStreams(seed), script, RunLog.plain());
+    }
+
+    private List<ScheduledFault> faultsOf(long seed) {
+        var attempt = run(seed, Optional.empty());
+        assertThat(attempt.failure()).isEmpty();
+        return attempt.script().faults();
+    }
+
+    private List<Long> guidedSeeds(int max) {
+        return LongStream.rangeClosed(1, 200)
+                .filter(seed -> ScenarioWorld.draw(cluster, new RandomStreams(seed)).isGuided())
+                .limit(max)
+                .boxed()
+                .toList();
+    }
+
+    @Test
+    void crashesFollowRareMessagesMoreOftenThanFrequentOnes() {
+        cluster.nemesis("kill-process");
+        var struck = new ArrayList<Msg>();
+        for (long seed : guidedSeeds(20)) {
+            for (var fault : faultsOf(seed)) {
+                sent.stream()
+                        .filter(step -> fault.what().contains(step.node))
+                        .filter(step -> step.nanos < fault.fromNanos() && fault.untilNanos() < step.nanos + MILLISECOND)
+                        .findFirst()
+                        .ifPresent(step -> struck.add(step.message));
+            }
+        }
+        int votes = Collections.frequency(struck, new Msg.Vote());
+        assertThat(votes).isGreaterThanOrEqualTo(10).isGreaterThan(struck.size() / 3);
+    }
+
+    @Test
+    void majorityChangesWithoutAGapWhileTheSharedNodeRestarts() {
+        cluster.nemesis("partition", "kill");
+        int restartedPivots = 0;
+        for (long seed : guidedSeeds(10)) {
+            var faults = faultsOf(seed);
+            var cuts = faults.stream().filter(fault -> fault.what().contains("minority")).toList();
+            for (int i = 1; i < cuts.size(); i++) {
+                var before = cuts.get(i - 1);
+                var after = cuts.get(i);
+                if (after.fromNanos() - before.untilNanos() < MILLISECOND) {
+                    var shared = new ArrayList<>(before.what().subList(2, 4));
+                    shared.retainAll(after.what().subList(2, 4));
+                    assertThat(shared).hasSize(1);
+                    boolean restarts = faults.stream()
+                            .anyMatch(fault -> fault.fault().equals("kill")
+                                    && fault.what().equals(shared)
+                                    && Math.abs(fault.untilNanos() - after.fromNanos()) < MILLISECOND);
+                    restartedPivots += restarts ? 1 : 0;
+                }
+            }
+        }
+        assertThat(restartedPivots).isPositive();
+    }
+
+    @Test
+    void everyGuidedRunHasFaultsAndOnlyAllowedOnes() {
+        cluster.nemesis("loss", "pause");
+        assertThat(guidedSeeds(10)).hasSize(10).allSatisfy(seed -> assertThat(faultsOf(seed))
+                .extracting(ScheduledFault::fault)
+                .isNotEmpty()
+                .isSubsetOf("loss", "pause"));
+    }
+
+    @Test
+    void onlyThoroughSimulationsWithoutAPlanAreGuided() {
+        assertThat(guidedSeeds(1)).isEmpty();
+        cluster.thorough();
+        assertThat(guidedSeeds(1)).isNotEmpty();
+        cluster.faults(FaultPlan.NONE);
+        assertThat(guidedSeeds(1)).isEmpty();
+    }
+
+    @Test
+    void scriptRepeatsAGuidedRunAlthoughEventsCoincide() {
+        cluster.nemesis("all").latency(Latency.constant(Duration.ofNanos(2)));
+        for (long seed : guidedSeeds(15)) {
+            var script = run(seed, Optional.empty()).script();
+            var drawn = List.copyOf(received);
+            run(seed, Optional.of(script));
+            assertThat(received).as("seed %d", seed).isNotEmpty().isEqualTo(drawn);
+        }
+    }
+
+    @Test
+    void faultOfARouteAffectsOnlyItsTypeOnItsLink() {
+        assertThat(arrivalsOfVotes("loss", 0)).startsWith(4_001L);
+        assertThat(arrivalsOfVotes("reorder", 1)).startsWith(3_000L, 4_001L);
+        assertThat(arrivalsOfVotes("duplicate", 2)).startsWith(2_001L, 3_000L, 4_001L);
+    }
+
+    @Test
+    void routeWithoutATypeIsRefused() {
+        assertThat(follow("loss", "n0>n1").failure().orElseThrow())
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("\"n0>n1\"");
+    }
+
+    /** Returns the milliseconds at which votes of n0 reach n1, if the first one arrives {@code copies} times. */
+    private List<Long> arrivalsOfVotes(String fault, int copies) {
+        assertThat(follow(fault, "n0>n1:vote").failure()).isEmpty();
+        assertThat(received).hasSize(sent.size() - 1 + copies);
+        return received.stream()
+                .filter(step -> step.node.equals("n0>n1") && step.message instanceof Msg.Vote)
+                .map(step -> step.nanos / MILLISECOND)
+                .toList();
+    }
+
+    private Attempt follow(String fault, String route) {
+        var script = ScenarioWorld.draw(cluster.nemesis(fault), new RandomStreams(1)).script();
+        var strike = new ScheduledFault(fault, List.of(route), 0, 3_000 * MILLISECOND);
+        return run(1, Optional.of(script.withFaults(List.of(strike))));
+    }
+}
