@@ -24,6 +24,8 @@ import java.util.random.RandomGenerator;
  *
  * <p>Faults can leave no majority, so that a consensus-based service makes no progress. If that lasts for a whole
  * interval, or for a shorter limit, the oldest faults are healed early, and no new fault starts for a quiet period.
+ *
+ * <p>In a guided run, the steps of the nodes time most faults instead; see {@link #startGuided}.
  */
 public final class Nemesis {
     /** The minimum quiet period, in which freshly started nodes can elect a leader and serve requests. */
@@ -100,7 +102,7 @@ public final class Nemesis {
     }
 
     /**
-     * Starts some kinds of faults. A {@link Guide} times those that it can aim, and the others have their schedules.
+     * Starts some kinds of faults. A guide times those that it can aim, and the others have their schedules.
      *
      * @param prompt makes clients send requests to a node soon, if the test allows that
      */

@@ -7,7 +7,8 @@ import java.util.List;
  *
  * @param fault its kind, such as {@code kill}
  * @param what its targets: nodes such as {@code n0}; links such as {@code n0>n1}; a partition's shape followed by the
- *     nodes in order; a fraction of messages; or parts that are joined by colons, such as a node with its clock's
+ *     nodes in order; a fraction of messages; routes such as {@code n0>n1:vote};
+ *     or parts that are joined by colons, such as a node with its clock's
  *     jump in milliseconds and rate, {@code n0:1200:1.03}
  * @param fromNanos its start, relative to the first operation
  * @param untilNanos the time at which it is healed, or {@link #END}

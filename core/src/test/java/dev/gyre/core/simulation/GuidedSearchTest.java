@@ -160,8 +160,10 @@ class GuidedSearchTest {
 
     /** Returns the milliseconds at which votes of n0 reach n1, if the first one arrives {@code copies} times. */
     private List<Long> arrivalsOfVotes(String fault, int copies) {
+        follow(fault, "n0>n1:other");
+        int undisturbed = received.size();
         assertThat(follow(fault, "n0>n1:vote").failure()).isEmpty();
-        assertThat(received).hasSize(sent.size() - 1 + copies);
+        assertThat(received).hasSize(undisturbed - 1 + copies);
         return received.stream()
                 .filter(step -> step.node.equals("n0>n1") && step.message instanceof Msg.Vote)
                 .map(step -> step.nanos / MILLISECOND)
