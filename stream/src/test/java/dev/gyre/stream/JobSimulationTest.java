@@ -82,6 +82,6 @@ class JobSimulationTest {
     @Sweep(weight = Sweep.DEEP)
     @Slow
     void outputIsExactWithSnapshotsThroughRaftUnderTheNemesis() {
-        Seeds.of(1, 20).forEachInParallel(seed -> JobRun.checkUnderNemesis(JobRun.Kind.LINKED.onRaft(), seed));
+        Seeds.of(1, 20).forEachInParallel(seed -> JobRun.checkUnderNemesis(JobRun.Kind.IN_PIECES.onRaft(), seed));
     }
 }
