@@ -393,9 +393,10 @@ gyre_start() {
     fi
     gyre_use_cache "$program"
     if [ "$program" = maelstrom ]; then
-        # A sweep runs long enough for the optimizing compiler. With less inlining, that takes less time from the seeds.
+        # A sweep runs long enough for the optimizing compiler. With less to do, that takes less time from the seeds.
         if [ "${1:-}" = simulate ] && [ -z "${GYRE_PROFILE:-}" ]; then
-            options="$options -XX:TieredStopAtLevel=4 -XX:FreqInlineSize=70 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6"
+            options="$options -XX:TieredStopAtLevel=4 -XX:FreqInlineSize=40 -XX:InlineSmallCode=300 -XX:MaxInlineLevel=3"
+            options="$options -XX:-DoEscapeAnalysis -XX:LoopOptsCount=5 -XX:LoopUnrollLimit=0"
             # The cache was trained without that compiler, and its profiles would keep the hot methods from reaching it.
             [ "$java_version" -lt 25 ] || options="$options -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
         fi
