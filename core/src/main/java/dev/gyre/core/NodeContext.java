@@ -89,7 +89,8 @@ public interface NodeContext<M, S> {
      *   <li>{@link Outcome.Ok} with the result of the work.
      *   <li>{@link Outcome.Failed} if the work threw a {@linkplain RpcError#isDefinite definite} error, or if it was not started
      *       because too much work is pending ({@link ErrorCode#TEMPORARILY_UNAVAILABLE}).
-     *   <li>{@link Outcome.Unknown} if the work threw any other exception.
+     *   <li>{@link Outcome.Unknown} if the work threw any other exception. Unless it is an {@link RpcError}, it is
+     *       also logged.
      * </ul>
      *
      * <p>Up to 32 tasks of a node run concurrently, and they may finish in any order. A graceful shutdown waits up to

@@ -70,8 +70,8 @@ public sealed interface Outcome<T> {
     default T orThrow() {
         return switch (this) {
             case Ok<T>(T value) -> value;
-            case Failed<T>(RpcError error) -> throw error;
-            case Unknown<T>(RpcError error) -> throw error;
+            case Failed<T>(RpcError error) -> throw error.rethrown();
+            case Unknown<T>(RpcError error) -> throw error.rethrown();
         };
     }
 

@@ -1,5 +1,7 @@
 package dev.gyre.core;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * An error reply, consisting of a code and an explanation. Throw it from {@link Service#step} to answer the current
  * request:
@@ -12,10 +14,12 @@ package dev.gyre.core;
  * already made, so throw a {@linkplain #isDefinite definite} error only if there were none. An error with an
  * application's own code is definite only if it was created by {@link #definite}.
  *
- * <p>This exception has no stack trace, because it is an expected result and not a bug.
+ * <p>This exception has no stack trace, because it is an expected result and not a bug. Only a simulation records
+ * one, for the report of a failure.
  */
 public final class RpcError extends RuntimeException {
     private static final long serialVersionUID = 1L;
+    private static final ThreadLocal<@Nullable Runnable> TRACER = new ThreadLocal<>();
 
     private final transient ErrorCode code;
     private final String text;
@@ -45,7 +49,7 @@ public final class RpcError extends RuntimeException {
     }
 
     private RpcError(ErrorCode code, String text, String problemCode, boolean isDefinite) {
-        super(text.isEmpty() ? code.toString() : code + ": " + text, null, false, false);
+        super(text.isEmpty() ? code.toString() : code + ": " + text, null, false, true);
         this.code = code;
         this.text = text;
         this.problemCode = problemCode;
@@ -96,5 +100,42 @@ public final class RpcError extends RuntimeException {
      */
     public Problem problem() {
         return new Problem(problemCode, text);
+    }
+
+    /**
+     * Runs code in which errors have stack traces.
+     *
+     * @param tracer runs wherever the code creates an error, or throws one with {@link Outcome#orThrow}
+     * @hidden
+     */
+    @Internal
+    public static void trace(Runnable code, Runnable tracer) {
+        var outer = TRACER.get();
+        TRACER.set(tracer);
+        try {
+            code.run();
+        } finally {
+            TRACER.set(outer);
+        }
+    }
+
+    /**
+     * Records the stack only while a simulation needs it for a report.
+     *
+     * @since 0.4.0
+     */
+    @Override
+    public synchronized Throwable fillInStackTrace() {
+        var tracer = TRACER.get();
+        if (tracer == null) {
+            return this;
+        }
+        tracer.run();
+        return super.fillInStackTrace();
+    }
+
+    RpcError rethrown() {
+        fillInStackTrace();
+        return this;
     }
 }

@@ -1,7 +1,10 @@
 package dev.gyre.core.explain;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,43 @@ record Change(String path, @Nullable String before, @Nullable String after) {
         if (after == null) {
             return path + " removed" + (Snapshot.PRESENT.equals(before) ? "" : ", was " + before);
         }
-        return path + ": " + before + " → " + after;
+        return path + ": " + difference(before, after);
+    }
+
+    /** Returns both values, or only the components that differ if they are records of one type. */
+    private static String difference(String before, String after) {
+        int start = before.indexOf('(') + 1;
+        var differing = new StringJoiner(", ").setEmptyValue(before + " → " + after);
+        if (start > 1 && before.endsWith(")") && after.regionMatches(0, before, 0, start)) {
+            var old = components(before, start);
+            var now = components(after, start);
+            for (int i = 0; old.size() == now.size() && i < old.size(); i++) {
+                if (!old.get(i).equals(now.get(i))) {
+                    differing.add(old.get(i) + " → " + now.get(i).substring(now.get(i).indexOf(' ') + 1));
+                }
+            }
+        }
+        return differing.toString();
+    }
+
+    /** Splits the text of a record at the commas outside of strings and nested values. */
+    private static List<String> components(String text, int start) {
+        var parts = new ArrayList<String>();
+        int from = start;
+        int depth = 0;
+        boolean isQuoted = false;
+        for (int i = start; i < text.length(); i++) {
+            char next = text.charAt(i);
+            isQuoted ^= next == '"';
+            if (i == text.length() - 1 || (next == ',' && depth == 0 && !isQuoted)) {
+                parts.add(text.substring(from, i).strip());
+                from = i + 1;
+            } else if (!isQuoted && "([{".indexOf(next) >= 0) {
+                depth++;
+            } else if (!isQuoted && ")]}".indexOf(next) >= 0) {
+                depth--;
+            }
+        }
+        return parts;
     }
 }

@@ -42,6 +42,11 @@ public final class Explanation {
         this.picks = new ArrayList<>(Ranking.of(run.steps, symptoms, past, habits, mentions));
     }
 
+    /** Returns the record of the run. */
+    public Recorder recorder() {
+        return run;
+    }
+
     /** Returns the changes of a step that do not follow from others, the most telling first. */
     List<Change> changes(Step step) {
         var paths = step.changes.stream().map(Change::path).collect(Collectors.toCollection(TreeSet::new));

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 public final class NoReturn {
     static final int FUTURES = 12;
 
+    /** A smaller rise in the number of failing futures may be chance. */
+    private static final int JUMP_MIN = 5;
+
     /** The number of futures that failed, by the number of the last step that they shared with the run. */
     final NavigableMap<Integer, Integer> failures = new TreeMap<>();
 
@@ -71,16 +74,23 @@ public final class NoReturn {
         return result;
     }
 
+    /** Returns the point, if clearly more futures fail after it than before. */
     Optional<Step> point() {
-        return Optional.ofNullable(point);
+        return Optional.ofNullable(point).filter(step -> {
+            var before = failures.lowerEntry(step.number);
+            return failures.getOrDefault(step.number, FUTURES) - (before == null ? FUTURES / 2 : before.getValue()) >= JUMP_MIN;
+        });
     }
 
-    /** Returns the result as a sentence, or nothing if the budget was too small to learn anything. */
+    /** Returns the result as a sentence, or nothing if the search has no clear result. */
     Optional<String> describe() {
         var ofAll = " of " + FUTURES + " other futures fail";
         if (point == null) {
             return Optional.ofNullable(failures.get(0))
                     .map(failed -> "The failure is likely from the start: " + failed + ofAll + ", without any fault.");
+        }
+        if (point().isEmpty()) {
+            return Optional.empty();
         }
         var after = failures.get(point.number);
         var before = failures.lowerEntry(point.number);

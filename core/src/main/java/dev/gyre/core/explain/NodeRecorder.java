@@ -1,6 +1,7 @@
 package dev.gyre.core.explain;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
 import dev.gyre.core.Timer;
 import dev.gyre.core.loop.LoopObserver;
@@ -33,12 +34,17 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     private final String id;
     private final Map<String, Object> roots = new LinkedHashMap<>();
     private final Map<String, Supplier<Map<String, Object>>> summaries = new LinkedHashMap<>();
-    private final IdentityHashMap<Timer, Step> timers = new IdentityHashMap<>();
+    private final IdentityHashMap<Timer, TimerOrigin> timers = new IdentityHashMap<>();
     private final UnsyncedWrites unsynced = new UnsyncedWrites();
     private Snapshot state = new Snapshot(roots, 0);
     private @Nullable Step last;
     private boolean isInStep;
     private boolean hasStarted;
+
+    /** The lines of the current step that last created or rethrew an error reply. */
+    private List<SourceLine> thrownAt = List.of();
+
+    private record TimerOrigin(Step step, List<SourceLine> stack) {}
 
     NodeRecorder(Recorder run, String id) {
         this.run = run;
@@ -54,9 +60,10 @@ public final class NodeRecorder implements LoopObserver, Inspector {
         var step = begin(label);
         isInStep = true;
         try {
-            Breakpoint.run(code, run.isChosen(step));
+            RpcError.trace(() -> Breakpoint.run(code, run.isChosen(step)), () -> thrownAt = callers());
         } finally {
             isInStep = false;
+            thrownAt = List.of();
             readFields(step);
         }
     }
@@ -136,7 +143,8 @@ public final class NodeRecorder implements LoopObserver, Inspector {
         }
         if (run.isKeeping()) {
             message.sender = last;
-            add(new Effect(Effect.Kind.SEND, message.type, callers(), message));
+            boolean isThrown = message.type.equals("error") && !thrownAt.isEmpty();
+            add(new Effect(Effect.Kind.SEND, message.type, isThrown ? thrownAt : callers(), message));
         }
     }
 
@@ -149,14 +157,16 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     @Override
     public void timerSet(Timer timer, long delayNanos) {
         if (run.isKeeping() && last != null) {
-            timers.put(timer, last);
-            addIfByUser(Effect.Kind.TIMER, "sets a timer of " + Text.duration(delayNanos));
+            var stack = addIfByUser(Effect.Kind.TIMER, "sets a timer of " + Text.duration(delayNanos));
+            timers.put(timer, new TimerOrigin(last, stack));
         }
     }
 
     @Override
     public void timerFired(Timer timer) {
-        event(Step.Kind.TIMER, UNNAMED_TIMER, timers.get(timer));
+        var origin = timers.get(timer);
+        var step = event(Step.Kind.TIMER, UNNAMED_TIMER, origin == null ? null : origin.step);
+        step.timerSetAt = origin == null ? List.of() : origin.stack;
     }
 
     @Override
@@ -193,7 +203,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     }
 
     void wrote(String file, String description) {
-        if (addIfByUser(Effect.Kind.WRITE, description) && last != null) {
+        if (!addIfByUser(Effect.Kind.WRITE, description).isEmpty() && last != null) {
             unsynced.add(file, last);
         }
     }
@@ -241,12 +251,12 @@ public final class NodeRecorder implements LoopObserver, Inspector {
         }
     }
 
-    private boolean addIfByUser(Effect.Kind kind, String text) {
+    private List<SourceLine> addIfByUser(Effect.Kind kind, String text) {
         var stack = callers();
         if (!stack.isEmpty()) {
             add(new Effect(kind, text, stack, null));
         }
-        return !stack.isEmpty();
+        return stack;
     }
 
     private List<SourceLine> callers() {

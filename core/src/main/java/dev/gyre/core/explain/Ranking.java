@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -164,7 +165,7 @@ final class Ranking {
         for (var step : steps) {
             for (var message : step.sent()) {
                 var reader = readers.get(message.dest);
-                if (reader == null || step.number > reader.number || !message.isMissingAt(reader)) {
+                if (reader == null || step.number > reader.number || message.dest.equals(message.src) || !message.isMissingAt(reader)) {
                     continue;
                 }
                 boolean isOfSymptom = step.kind != Step.Kind.TIMER
@@ -225,6 +226,7 @@ final class Ranking {
     /** Weighs restarts, the steps whose changes they undid, and the messages that were sent ahead of a lost write. */
     private void weighCrashes() {
         var writers = new LinkedHashMap<String, Step>();
+        var stored = storedFields();
         for (var step : steps) {
             if (step.hasFailedToSync) {
                 add(step, step.sent().isEmpty() ? HINT : 1.5 * EVIDENCE, "");
@@ -235,7 +237,15 @@ final class Ranking {
             }
             if (step.kind == Step.Kind.RESTART && past.get(step.number)) {
                 add(step, step.changes.isEmpty() ? CONTEXT : EVIDENCE, "");
-                for (var change : habits.notable(step)) {
+                var forgotten = habits.notable(step);
+                var acknowledgers = forgotten.stream()
+                        .filter(change -> stored.contains(change.field()))
+                        .flatMap(change -> Stream.ofNullable(writers.get(step.node + " " + change.path())))
+                        .filter(writer -> writer.sent().stream().anyMatch(message -> message.inReplyTo >= 0))
+                        .toList();
+                acknowledgers.forEach(writer -> add(writer, 1.4 * EVIDENCE, "acknowledged, but lost in #" + step.number));
+                // Next to such a loss, the fields that are never stored would only distract.
+                for (var change : acknowledgers.isEmpty() ? forgotten : List.<Change>of()) {
                     var writer = writers.get(step.node + " " + change.path());
                     if (writer != null && !writer.isStart()) {
                         add(writer, HINT * Math.max(mentions.match(change), habits.rarity(writer, change) * habits.rarity(writer)), "forgotten in #" + step.number);
@@ -244,6 +254,31 @@ final class Ranking {
             }
             step.changes.forEach(change -> writers.put(step.node + " " + change.path(), step));
         }
+    }
+
+    /**
+     * Returns the fields that are evidently stored: a step changes them as it writes, and a restart sets them back to
+     * another value than the initial one. A log may buffer a record, so not every step that changes them writes.
+     */
+    private Set<String> storedFields() {
+        var initial = new TreeSet<String>();
+        var written = new TreeSet<String>();
+        var restored = new TreeSet<String>();
+        for (var step : steps) {
+            for (var change : step.changes) {
+                if (step.kind == Step.Kind.START) {
+                    initial.add(change.path() + " " + change.after());
+                } else if (step.kind != Step.Kind.RESTART) {
+                    if (step.has(Effect.Kind.WRITE)) {
+                        written.add(change.field());
+                    }
+                } else if (change.after() != null && !initial.contains(change.path() + " " + change.after())) {
+                    restored.add(change.field());
+                }
+            }
+        }
+        restored.retainAll(written);
+        return restored;
     }
 
     /** Weighs the decrease of a number or a size that otherwise grows, such as a commit index or a log. */

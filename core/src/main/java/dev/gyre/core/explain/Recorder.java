@@ -10,6 +10,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,10 @@ public final class Recorder {
     /** The number of values after which snapshots become shallow. Reading them takes a few seconds. */
     private static final long DEEP_VALUES_MAX = 4_000_000;
 
+    /** The steps kept after the failure. Probing a large cluster can take far more than the failure itself did. */
+    static final int AFTERMATH_STEPS = 2_000;
+
+    private static final int PROGRESS_STEPS = 20_000;
     private static final int DEEP_ENTRIES = 100;
     private static final int SHALLOW_ENTRIES = 4;
 
@@ -41,6 +46,9 @@ public final class Recorder {
     private final int skipped;
     private LongSupplier clock = () -> 0;
     private int count;
+    private long failedNanos = Long.MAX_VALUE;
+    private int stepsAfterFailure;
+    private IntConsumer progress = reached -> {};
     private long valuesRead;
     private int chosenStep;
     private @Nullable Step chosen;
@@ -56,10 +64,25 @@ public final class Recorder {
 
     /** Returns a recorder that keeps the steps up to the failure, if those were too many for this one. */
     public Optional<Recorder> forEnd(List<Blame> blamed) {
-        long failedNanos = blamed.stream().mapToLong(Blame::completedNanos).max().orElse(Long.MAX_VALUE);
-        var later = milestones.higherEntry(failedNanos);
+        var later = milestones.higherEntry(endNanos(blamed));
         int last = later == null ? count : later.getValue();
         return last > skipped + STEPS_MAX ? Optional.of(new Recorder(last - STEPS_MAX)) : Optional.empty();
+    }
+
+    private static long endNanos(List<Blame> blamed) {
+        return blamed.stream().mapToLong(Blame::completedNanos).max().orElse(Long.MAX_VALUE);
+    }
+
+    /** Makes this recorder keep only a few steps after the blamed operations, if there are any. */
+    Recorder endingAfter(List<Blame> blamed) {
+        failedNanos = endNanos(blamed);
+        return this;
+    }
+
+    /** Passes the number of steps to a listener at intervals. */
+    Recorder reportingProgress(IntConsumer listener) {
+        progress = listener;
+        return this;
     }
 
     /** Sets the source of the run's time, in nanoseconds. */
@@ -73,12 +96,17 @@ public final class Recorder {
         return this;
     }
 
+    /** Returns whether a step was chosen that the run does not have, or that runs no code. */
+    public boolean hasMissedStop() {
+        return chosenStep > 0 && (chosen == null || chosen.kind == Step.Kind.FAULT || chosen.kind == Step.Kind.CRASH);
+    }
+
     /** Returns a sentence about the chosen step after the run, which says so if no debugger could stop there. */
     public String describeStop() {
         if (chosen == null) {
             return "There is no step " + chosenStep + ": choose one from 1 to " + count + ".";
         }
-        if (chosen.kind == Step.Kind.FAULT || chosen.kind == Step.Kind.CRASH) {
+        if (hasMissedStop()) {
             return "Step " + chosenStep + " is a fault, which runs no code: choose a step of a node.";
         }
         return "Step " + chosenStep + " ran on " + chosen.node + ": " + chosen.title() + ". To stop there, set a"
@@ -136,10 +164,11 @@ public final class Recorder {
         List.copyOf(activeFaults.keySet()).stream().filter(key -> key.startsWith(prefix)).forEach(this::faultEnded);
     }
 
-    /** Records that the run was given up after its latest step, as in a livelock. */
+    /** Records that the run was given up after its latest step, as in a livelock, and where its timer was set. */
     public void aborted(String text) {
         if (!steps.isEmpty() && !steps.getLast().has(Effect.Kind.FAILURE)) {
-            steps.getLast().effects.add(new Effect(Effect.Kind.FAILURE, text, List.of(), null));
+            var last = steps.getLast();
+            last.effects.add(new Effect(Effect.Kind.FAILURE, text, last.timerSetAt, null));
         }
     }
 
@@ -150,11 +179,17 @@ public final class Recorder {
 
     /** Returns whether the current step is kept, rather than only counted. */
     public boolean isKeeping() {
-        return (skipped == 0 || count > skipped) && count <= skipped + STEPS_MAX;
+        return (skipped == 0 || count > skipped) && count <= skipped + STEPS_MAX && stepsAfterFailure <= AFTERMATH_STEPS;
     }
 
     Step newStep(String node, Step.Kind kind, String label) {
         var step = new Step(++count, nowNanos(), node, kind, label);
+        if (step.atNanos > failedNanos) {
+            stepsAfterFailure++;
+        }
+        if (isKeeping() && count % PROGRESS_STEPS == 0) {
+            progress.accept(count);
+        }
         if (isKeeping()) {
             steps.add(step);
         }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
+import java.util.function.IntConsumer;
 
 /**
  * The settings for the report of a failure.
@@ -67,16 +68,22 @@ public record Reporting(Optional<Path> pages, Duration futuresTime, int step, Op
      * @return the explanation, or empty if the failure did not recur
      */
     public Optional<Explanation> explain(Replayable run) {
-        var recorder = new Recorder().stopAt(step);
+        return explain(run, steps -> {});
+    }
+
+    /** Like {@link #explain(Replayable)}, with a listener for the number of the step that is being recorded. */
+    public Optional<Explanation> explain(Replayable run, IntConsumer progress) {
+        var blamed = run.blamed();
+        var recorder = new Recorder().stopAt(step).endingAfter(blamed).reportingProgress(progress);
         if (!run.fails(Rerun.recorded(recorder))) {
             return Optional.empty();
         }
-        var end = recorder.forEnd(run.blamed()).filter(second -> run.fails(Rerun.recorded(second)));
-        var explanation = new Explanation(end.orElse(recorder), run.blamed(), run.verdict());
+        var end = recorder.forEnd(blamed).filter(second -> run.fails(Rerun.recorded(second.reportingProgress(progress))));
+        var explanation = new Explanation(end.orElse(recorder), blamed, run.verdict());
         if (step > 0) {
             explanation.stop = Optional.of(recorder.describeStop());
         } else if (pages.isPresent() && run.hasFutures()) {
-            var budget = new ShrinkBudget(Integer.MAX_VALUE, futuresTime, Long.MAX_VALUE, progress -> {});
+            var budget = new ShrinkBudget(Integer.MAX_VALUE, futuresTime, Long.MAX_VALUE, line -> {});
             explanation.findNoReturn(
                     (sharedNanos, future) -> run.fails(Rerun.diverging(sharedNanos, future)),
                     () -> budget.takeRun(() -> "futures"));

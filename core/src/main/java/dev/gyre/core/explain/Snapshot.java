@@ -30,6 +30,10 @@ final class Snapshot {
 
     private final int entriesMax;
     private final Map<String, String> values = new LinkedHashMap<>();
+    
+    /** The types of the fields that hold no state, which are shown only if they replace a value. */
+    private final Map<String, String> opaqueTypes = new LinkedHashMap<>();
+
     private final List<String> abridged = new ArrayList<>();
     private final IdentityHashMap<Object, String> visited = new IdentityHashMap<>();
     private final ArrayDeque<Part> queue = new ArrayDeque<>();
@@ -75,7 +79,7 @@ final class Snapshot {
     }
 
     private @Nullable String valueAt(String path) {
-        var value = values.get(path);
+        var value = values.containsKey(path) ? values.get(path) : opaqueTypes.get(path);
         return value == null && abridged.stream().anyMatch(path::startsWith) ? NOT_SHOWN : value;
     }
 
@@ -98,6 +102,8 @@ final class Snapshot {
                     values.put(part.path, opaque.type());
                 } else if (part.path.isEmpty() && part.value != null) { // a lambda's state is what it has captured
                     readFields(part, opaque.type(), ClassLayout.of(part.value.getClass()).read(part.value));
+                } else {
+                    opaqueTypes.put(part.path, opaque.type());
                 }
             }
         }

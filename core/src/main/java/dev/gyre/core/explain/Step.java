@@ -41,6 +41,9 @@ final class Step {
     /** The step that sent the message, set the timer or requested the sync. */
     @Nullable Step trigger;
 
+    /** The lines that set the timer, if one fired. */
+    List<SourceLine> timerSetAt = List.of();
+
     boolean hasFailedToSync;
 
     /** The time at which a fault ended. */

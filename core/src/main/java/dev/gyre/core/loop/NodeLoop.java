@@ -325,8 +325,12 @@ public final class NodeLoop {
         }
         backgroundTasks++;
         var request = scopes.request();
-        var promise = port.background(work, request == null ? null : request.payload());
-        promise.whenDone(outcome -> backgroundTasks--);
+        var watched = new WatchedWork<>(work);
+        var promise = port.background(watched, request == null ? null : request.payload());
+        promise.whenDone(outcome -> {
+            backgroundTasks--;
+            watched.failure().ifPresent(exceptionLog::logBackground);
+        });
         return guarded(promise);
     }
 

@@ -40,6 +40,10 @@ final class ServiceExceptionLog {
     /** Logs the first exception of each kind with its stack trace, and later ones whenever their count has doubled. */
     void log(@Nullable Message<?> request, Throwable failure) {
         var message = request == null ? "a signal" : "\"" + typeOf(request.payload()) + "\"";
+        log(message, request, failure);
+    }
+
+    private void log(String message, @Nullable Message<?> request, Throwable failure) {
         var stack = failure.getStackTrace();
         var kind = new Kind(message, failure.getClass().getName(), stack.length == 0 ? null : stack[0]);
         long count = counts.merge(kind, 1L, Long::sum);
@@ -59,6 +63,11 @@ final class ServiceExceptionLog {
         } else {
             log.error("{} failed on {}: {}; {} times so far", nodeId, what, text(failure), count);
         }
+    }
+
+    /** Logs an exception of background work in the same way. */
+    void logBackground(Throwable failure) {
+        log("background work", null, failure);
     }
 
     /** Logs an error reply that was thrown while there was no request to answer. */

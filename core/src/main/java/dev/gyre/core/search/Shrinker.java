@@ -5,8 +5,11 @@ import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.simulation.Reduction;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -47,12 +50,12 @@ public final class Shrinker<S extends Shrinkable<S>> {
         S before;
         do {
             before = smallest;
-            reduce(new Shrinkable.Part<S, ScheduledFault>(S::faults, S::withFaults));
+            reduce(new Shrinkable.Part<S, ScheduledFault>(Shrinkable::faults, Shrinkable::withFaults));
             IntStream.range(0, smallest.faults().size()).forEach(this::reduceTargets);
             smallest.parts().forEach(this::reduce);
-            smallest.smallerClusters().forEach(change -> keepIfFailing(change.apply(smallest)));
-            smallest.shorterTimes().forEach(change -> keepIfFailing(change.apply(smallest)));
-        } while (!smallest.equals(before));
+            tryEach(Shrinkable::smallerClusters);
+            tryEach(Shrinkable::shorterTimes);
+        } while (!budget.isSpent() && !smallest.equals(before));
         return smallest;
     }
 
@@ -73,7 +76,7 @@ public final class Shrinker<S extends Shrinkable<S>> {
     private void cutEnd() {
         long precisionNanos = smallest.timeLimitNanos() / END_PRECISION + 1;
         long passesNanos = 0;
-        while (smallest.timeLimitNanos() - passesNanos > precisionNanos) {
+        while (!budget.isSpent() && smallest.timeLimitNanos() - passesNanos > precisionNanos) {
             long middleNanos = (passesNanos + smallest.timeLimitNanos()) / 2;
             if (!keepIfFailing(smallest.until(middleNanos))) {
                 passesNanos = middleNanos;
@@ -81,10 +84,20 @@ public final class Shrinker<S extends Shrinkable<S>> {
         }
     }
 
+    private void tryEach(Function<S, List<UnaryOperator<S>>> pass) {
+        if (!budget.isSpent()) {
+            var changes = pass.apply(smallest).iterator();
+            while (changes.hasNext() && !budget.isSpent()) {
+                keepIfFailing(changes.next().apply(smallest));
+            }
+        }
+    }
+
     private <E> void reduce(Shrinkable.Part<S, E> part) {
         Reduction.smallest(
                 part.elements().apply(smallest),
-                fewer -> keepIfFailing(part.with().apply(smallest, fewer)));
+                fewer -> keepIfFailing(part.with().apply(smallest, fewer)),
+                budget::isSpent);
     }
 
     /** Removes as many targets from one fault as possible. Those of a partition are all nodes, in a meaningful order. */
@@ -95,7 +108,7 @@ public final class Shrinker<S extends Shrinkable<S>> {
                 var faults = new ArrayList<>(smallest.faults());
                 faults.set(index, fault.on(fewer));
                 return !fewer.isEmpty() && keepIfFailing(smallest.withFaults(faults));
-            });
+            }, budget::isSpent);
         }
     }
 }

@@ -107,19 +107,23 @@ public final class Sweep<T extends Trial> {
     }
 
     private Optional<Seed<T>> collect(Supplier<Seed<T>> next, Consumer<Seed<T>> onPassed) {
-        while (passed < length.minSeeds || (passed < length.maxSeeds && elapsedNanos() < length.budgetNanos)) {
+        while (continues()) {
             var seed = next.get();
             if (seed.trial.hasFailed()) {
                 return Optional.of(seed);
             }
             onPassed.accept(seed);
             passed++;
-            if (elapsedNanos() - lastProgressNanos >= progressEveryNanos) {
+            if (continues() && elapsedNanos() - lastProgressNanos >= progressEveryNanos) {
                 lastProgressNanos = elapsedNanos();
                 progress.accept(describeProgress());
             }
         }
         return Optional.empty();
+    }
+
+    private boolean continues() {
+        return passed < length.minSeeds || (passed < length.maxSeeds && elapsedNanos() < length.budgetNanos);
     }
 
     private Seed<T> runSeed(int index) {
@@ -146,7 +150,7 @@ public final class Sweep<T extends Trial> {
     private String describeProgress() {
         return passed < length.minSeeds
                 ? passed + " of " + length.minSeeds + " seeds passed"
-                : passed + " seeds passed in " + TimeUnit.NANOSECONDS.toSeconds(elapsedNanos()) + " s of "
+                : passed + (passed == 1 ? " seed" : " seeds") + " passed in " + TimeUnit.NANOSECONDS.toSeconds(elapsedNanos()) + " s of "
                         + TimeUnit.NANOSECONDS.toSeconds(length.budgetNanos) + " s";
     }
 

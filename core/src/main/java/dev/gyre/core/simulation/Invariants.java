@@ -62,7 +62,8 @@ public final class Invariants<T> {
      * one. The method may be private.
      *
      * @return an empty result if there is no such method that returns {@code Invariants}
-     * @throws IllegalArgumentException if the method is not static, has parameters, throws or returns null
+     * @throws IllegalArgumentException if the method is not static, has parameters, throws, or returns null or no
+     *     invariant
      */
     public static Optional<Invariants<?>> declaredBy(Class<?> owner) {
         for (Class<?> type = owner; type != null; type = type.getSuperclass()) {
@@ -97,7 +98,7 @@ public final class Invariants<T> {
         }
         try {
             if (method.invoke(null) instanceof Invariants<?> declared) {
-                return declared;
+                return declared.requireRules();
             }
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException(name + " threw " + UserFrames.rootCause(e), e);
@@ -169,6 +170,14 @@ public final class Invariants<T> {
         }
         return new Invariants<>(
                 type, Stream.concat(rules.stream(), Stream.of(new Rule<>(name, newCheck))).toList());
+    }
+
+    Invariants<T> requireRules() {
+        if (rules.isEmpty()) {
+            throw new IllegalArgumentException("the invariants of " + type.getName() + " are empty. Each method of"
+                    + " Invariants returns a new instance: chain the calls, and use the result of the last one");
+        }
+        return this;
     }
 
     List<Rule<T>> rules() {

@@ -3,6 +3,7 @@ package dev.gyre.core.simulation;
 import dev.gyre.core.Internal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -21,8 +22,12 @@ public final class Reduction {
      *
      * @param parts a list that is known to fail
      * @param fails tests whether a candidate fails; it must be deterministic
+     * @param isSpent returns true to end the search with the shortest failing sublist so far
      */
-    public static <T> List<T> smallest(List<T> parts, Predicate<? super List<T>> fails) {
+    public static <T> List<T> smallest(List<T> parts, Predicate<? super List<T>> fails, BooleanSupplier isSpent) {
+        if (isSpent.getAsBoolean()) {
+            return parts;
+        }
         if (parts.isEmpty() || fails.test(List.of())) {
             return List.of();
         }
@@ -30,7 +35,7 @@ public final class Reduction {
         int piece = (kept.size() + 1) / 2;
         while (true) {
             int before = kept.size();
-            kept = withoutPieces(kept, piece, fails);
+            kept = withoutPieces(kept, piece, fails, isSpent);
             if (piece > 1) {
                 piece /= 2;
             } else if (kept.size() == before) {
@@ -43,9 +48,9 @@ public final class Reduction {
      * Tries to remove each chunk of the given size. It starts at the end, because elements after the failure are the
      * least likely to matter.
      */
-    private static <T> List<T> withoutPieces(List<T> parts, int piece, Predicate<? super List<T>> fails) {
+    private static <T> List<T> withoutPieces(List<T> parts, int piece, Predicate<? super List<T>> fails, BooleanSupplier isSpent) {
         var kept = parts;
-        for (int end = kept.size(); end > 0; end -= piece) {
+        for (int end = kept.size(); end > 0 && !isSpent.getAsBoolean(); end -= piece) {
             int from = Math.max(0, end - piece);
             var fewer = new ArrayList<>(kept.subList(0, from));
             fewer.addAll(kept.subList(end, kept.size()));

@@ -183,7 +183,9 @@ final class SimulatedCluster implements FaultTarget {
     /** Schedules the planned faults, and starts the nemesis. */
     void startFaults() {
         var script = world.script();
-        if (world.restartsClocks()) {
+        if (simulation.faults().named().isPresent()) { // then it is a property of every run, and not one of its faults
+            machines.forEach(id -> node(id).restartClockWithNode());
+        } else if (world.restartsClocks()) {
             inject(new ExtraFault.RestartingClocks());
         }
         script.plan().steps().stream()

@@ -412,7 +412,7 @@ public final class Simulation<M, S> {
      * @since 0.4.0
      */
     public Simulation<M, S> invariants(Invariants<?> added) {
-        invariants.add(added);
+        invariants.add(added.requireRules());
         return this;
     }
 

@@ -2,6 +2,7 @@ package dev.gyre.core.simulation;
 
 import dev.gyre.core.Internal;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.harness.Draws;
 import dev.gyre.core.harness.Minority;
@@ -403,7 +404,7 @@ public final class SimulationRun<M> {
             }
             var batch = List.copyOf(checks);
             checks.clear();
-            batch.forEach(pending::runAsFinal);
+            RpcError.trace(() -> batch.forEach(pending::runAsFinal), () -> {});
             completeAwaited();
         }
     }

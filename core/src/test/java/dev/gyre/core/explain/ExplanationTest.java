@@ -170,4 +170,68 @@ class ExplanationTest {
         properties.setProperty("gyre.step", "#42");
         assertThatThrownBy(() -> Reporting.of(properties)).hasMessageContainingAll("gyre.step", "#42");
     }
+
+    @Test
+    void smallRiseOfFailingFuturesMarksNoPoint() {
+        var explanation = ScriptedRun.staleRead(3, 10, "old").explain();
+
+        explanation.findNoReturn((shared, future) -> future < (shared < 5_000_000 ? 6 : 7), () -> true);
+
+        assertThat(explanation.noReturn.point()).isEmpty();
+        assertThat(explanation.noReturn.describe()).isEmpty();
+    }
+
+    @Test
+    void messageOfANodeToItselfIsNotMissingNews() {
+        var run = new ScriptedRun(3);
+        run.step("n1", store -> run.send("n1", "n1", "vote", Map.of()));
+        run.read("n1", 1);
+
+        assertThat(run.explain().picks).allMatch(pick -> pick.why().isEmpty());
+    }
+
+    @Test
+    void livelockNamesTheLineThatSetItsTimer() {
+        var run = new ScriptedRun(1);
+        var timer = mock(Timer.class);
+        run.step("n0", store -> run.recorder.node("n0").timerSet(timer, 0));
+        run.step("n0", store -> run.recorder.node("n0").timerFired(timer));
+        run.recorder.aborted("livelock");
+
+        assertThat(ConsoleReport.lines(run.explain())).anyMatch(line -> line.contains("livelock  at ExplanationTest"));
+    }
+
+    @Test
+    void recordingEndsSoonAfterTheBlamedOperations() {
+        var run = new ScriptedRun(1);
+        var recorder = run.recorder.endingAfter(List.of(new Blame("n0", 0, run.recorder.nowNanos())));
+
+        IntStream.range(0, 2 * Recorder.AFTERMATH_STEPS).forEach(i -> run.step("n0", store -> {}));
+
+        assertThat(recorder.steps.size()).isEqualTo(1 + Recorder.AFTERMATH_STEPS);
+    }
+
+    @Test
+    void restartPointsToTheAcknowledgementOfABufferedWriteRatherThanToAVolatileField() {
+        var run = new ScriptedRun(2);
+        var node = run.recorder.node("n1");
+        run.step("n1", store -> {
+            store.values.put(1, "a");
+            node.wrote("log", "writes");
+        });
+        run.step("n1", store -> store.lastContact++);
+        var early = run.step("n1", store -> {
+            store.values.put(1, "b");
+            run.send("n1", "n0", "ack", Map.of("in_reply_to", 1));
+        });
+        run.step("n1", store -> {
+            node.starting();
+            node.created(store);
+            store.values.put(1, "a");
+            store.lastContact = 0;
+        });
+        run.read("n1", 9);
+
+        assertThat(run.explain().picks).filteredOn(pick -> pick.why().endsWith("#6")).map(Ranking.Pick::step).containsExactly(early);
+    }
 }

@@ -120,4 +120,19 @@ class SnapshotTest {
                         "other[2] = SplittableRandom")
                 .noneMatch(change -> change.startsWith("callback"));
     }
+
+    @Test
+    void opaqueValueThatReplacesNullIsNotARemoval() {
+        var before = snapshot();
+        node.other = new SplittableRandom(1);
+
+        assertThat(snapshot().changesSince(before)).containsExactly(new Change("other", "null", "SplittableRandom"));
+    }
+
+    @Test
+    void changeOfARecordShowsOnlyTheComponentsThatDiffer() {
+        var change = new Change("slots[1]", "Slot(key: 1, by: [a], v: 0)", "Slot(key: 1, by: [a, b], v: 2)");
+
+        assertThat(change.describe()).isEqualTo("slots[1]: by: [a] → [a, b], v: 0 → 2");
+    }
 }

@@ -119,4 +119,20 @@ class RejectionLogTest {
         assertThat(((ErrorBody) port.take().getFirst().payload()).text()).contains("\"value\"");
         assertThat(log()).contains("malformed \"put\"", "14 abort").doesNotContain("hunter2", "\"value\"");
     }
+
+    @Test
+    void onlyUnexpectedExceptionsOfBackgroundWorkAreLogged() {
+        var bug = new IllegalStateException("bug");
+
+        for (var thrown : List.of(new RpcError(ErrorCode.ABORT, "expected"), bug)) {
+            var unused = node.background(() -> {
+                throw thrown;
+            });
+        }
+
+        assertThat(mockingDetails(log).getInvocations())
+                .filteredOn(call -> call.getMethod().getName().equals("error"))
+                .singleElement()
+                .satisfies(call -> assertThat(call.getArguments()).contains(bug));
+    }
 }

@@ -3,9 +3,11 @@ package dev.gyre.core.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.StorageFile;
 import dev.gyre.core.explain.Reporting;
@@ -167,5 +169,20 @@ class ExplainedFailureTest {
 
         assertThat(String.join("\n", story.lines(List.of("n0", "n1"), 0)))
                 .containsSubsequence("partition", "n0: add from c1", "adding", "total {total: 1} to n1 (lost)", "exited");
+    }
+
+    @Test
+    void errorReplyHasTheLinesOfTheServiceAndOfTheCheckThatThrewIt() {
+        var refusing = Simulation.<Msg, String>of(Msg.class, node -> (event, network) -> {
+            throw new RpcError(ErrorCode.ABORT, "no");
+        });
+        Scenario<Msg> read = run -> run.whenSettled(() -> {
+            var reply = run.client().call("n0", new Msg.Read(), SECOND);
+            run.check(() -> assertThat(reply.outcome().orThrow()).isNotNull());
+        });
+
+        assertThat(assertThrows(SimulationFailure.class, () -> refusing.nodes(1).chaos(SECOND).test(read)))
+                .hasMessageContainingAll("(ExplainedFailureTest.java:", "to c1  at ExplainedFailureTest.java:");
+        assertThat(new RpcError(ErrorCode.ABORT, "no").getStackTrace()).isEmpty();
     }
 }

@@ -53,6 +53,7 @@ class ExtraFaultsTest {
         assertThat(generated(silent().faults(FaultKind.USUAL).extraFaults(Set.of())))
                 .isEmpty();
         assertThat(generated(silent().faults(crashes))).isEmpty();
+        assertThat(generated(silent().nemesis("pause"))).doesNotContain(ExtraFaultKind.RESTARTING_CLOCK);
         assertThat(generated(silent().faults(crashes).thorough())).containsExactly(ExtraFaultKind.POWER_LOSS);
         assertThat(generated(silent().extraFaults(Set.of(ExtraFaultKind.HUNG_DISK))))
                 .containsExactly(ExtraFaultKind.HUNG_DISK);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 class InvariantsTest {
     private static final Invariants<Puppet> NONE = Invariants.of(Puppet.class);
+    private static final Invariants<Puppet> ONE = NONE.always("holds", it -> true);
 
     private static BrokenInvariant failureOf(ScriptedNodes nodes) {
         assertThat(nodes.failures).hasSize(1);
@@ -133,7 +134,7 @@ class InvariantsTest {
 
     static class Declaring {
         static Invariants<Puppet> invariants() {
-            return NONE;
+            return ONE;
         }
     }
 
@@ -147,12 +148,14 @@ class InvariantsTest {
 
     @Test
     void declarationIsFoundInASuperclass() {
-        assertThat(Invariants.declaredBy(Inheriting.class)).containsSame(NONE);
+        assertThat(Invariants.declaredBy(Inheriting.class)).containsSame(ONE);
         assertThat(Invariants.declaredBy(Puppet.class)).isEmpty();
     }
 
     @Test
     void mistakesAreRefused() {
+        var simulation = Simulation.<RaftNode.Vote, Void>of(RaftNode.Vote.class, node -> (event, network) -> {});
+        assertThatIllegalArgumentException().isThrownBy(() -> simulation.invariants(NONE)).withMessageContaining("Puppet");
         assertThatIllegalArgumentException().isThrownBy(() -> Invariants.declaredBy(NotStatic.class)).withMessageContaining("NotStatic");
         assertThatIllegalArgumentException().isThrownBy(() -> NONE.always("twice", it -> true).always("twice", it -> true)).withMessageContaining("twice");
         assertThatIllegalArgumentException().isThrownBy(() -> new ScriptedNodes(Invariants.of(String.class)).start("n0")).withMessageContainingAll("String", "Puppet");

@@ -232,7 +232,12 @@ final class SimulateCommand extends Subcommand {
     private int failed(ProgramToSimulate nodes, Sweep.Seed<ScriptRunner.Outcome> seed, int before)
             throws IOException, InterruptedException {
         var settings = settings(nodes, seed.number());
-        var report = record(settings, nodes, Optional.empty());
+        var runner = new TestRunner(store, console);
+        var folder = runner.newFolder(settings);
+        var verdict = seed.trial().results().sentences().getFirst();
+        console.note("seed " + seed.number() + " fails: " + verdict.lines().findFirst().orElse(""));
+        console.note("storing it in " + folder.path());
+        var report = runner.simulate(settings, arguments(settings), nodes.program(), Optional.empty(), folder);
         boolean isSame = report.results().map().equals(seed.trial().results().map());
         var shrunk = Optional.<TestRunner.Report>empty();
         if (isSame && !skipsShrinking) {
@@ -273,7 +278,8 @@ final class SimulateCommand extends Subcommand {
     private TestRunner.Report withPage(
             TestRunner.Report report, TestSettings settings, ProgramToSimulate nodes, Optional<Script> script)
             throws IOException {
-        return TestRunner.withPage(report, settings, subject(settings, nodes), script, 0);
+        console.progress("recording the steps that lead to the failure");
+        return new TestRunner(store, console).withPage(report, settings, subject(settings, nodes), script, 0);
     }
 
     private void printReplay(String heading, StoreFolder folder) {
@@ -307,6 +313,7 @@ final class SimulateCommand extends Subcommand {
         if (shrunk.isEmpty()) {
             return Optional.empty();
         }
+        console.progress("storing the shrunk run: " + shrunk.get().after().script().describeSize());
         var inner = new StoreFolder(Files.createDirectories(folder.resolve(RunReport.SHRUNK)));
         Files.createDirectories(inner.resolve(StoreFolder.LOGS));
         var smallest = Optional.of(shrunk.get().after().script());
@@ -357,7 +364,7 @@ final class SimulateCommand extends Subcommand {
         var nodes = load();
         try {
             var settings = settings(nodes, seed).with(logging);
-            return TestRunner.withPage(record(settings, nodes, script), settings, subject(settings, nodes), script, stopAt);
+            return new TestRunner(store, console).withPage(record(settings, nodes, script), settings, subject(settings, nodes), script, stopAt);
         } catch (IllegalArgumentException e) {
             if (script.isEmpty()) {
                 throw e;

@@ -170,7 +170,7 @@ record TestRunner(Path store, Console console) {
      *
      * @param step the step at which a debugger can stop, or zero
      */
-    static Report withPage(Report report, TestSettings settings, ScriptRunner runner, Optional<Script> script, int step)
+    Report withPage(Report report, TestSettings settings, ScriptRunner runner, Optional<Script> script, int step)
             throws IOException {
         var run = new FailedRun(runner, script, report.run, report.results);
         if (report.failure.isEmpty()) {
@@ -179,10 +179,18 @@ record TestRunner(Path store, Console console) {
             }
             var recorder = new Recorder().stopAt(step);
             run.fails(Rerun.recorded(recorder));
+            requireStop(recorder);
             return report.with(List.of(recorder.describeStop()));
         }
-        var explanation = Reporting.ofProperties().withPages(report.folder.path()).withStep(step).explain(run);
+        var explanation = Reporting.ofProperties().withPages(report.folder.path()).withStep(step).explain(run, reached -> console.progress("recording step " + reached));
+        explanation.map(Explanation::recorder).ifPresent(TestRunner::requireStop);
         return explanation.isPresent() ? publish(report, settings, explanation.get(), true) : withPage(report, settings);
+    }
+
+    private static void requireStop(Recorder recorder) {
+        if (recorder.hasMissedStop()) {
+            throw new UsageError("--stop-at: " + recorder.describeStop());
+        }
     }
 
     private static Report publish(Report report, TestSettings settings, Explanation explanation, boolean canStop) {

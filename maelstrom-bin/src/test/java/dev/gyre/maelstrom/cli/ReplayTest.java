@@ -45,6 +45,7 @@ class ReplayTest extends CommandLineTest {
     void replayOfASimulatedRunIsTheSame() throws Exception {
         command(FAILING);
         var first = latest();
+        assertThat(err()).containsSubsequence("seed 7 fails: ", first.getFileName().toString(), "recording");
 
         assertThat(command("replay " + first)).isOne();
         assertThat(out())
@@ -55,6 +56,8 @@ class ReplayTest extends CommandLineTest {
 
         assertThat(command("replay --stop-at 5")).isOne();
         assertThat(out()).contains("Step 5 ran on n");
+        assertThat(command("replay --stop-at 999999")).isEqualTo(ExitCode.USAGE);
+        assertThat(err()).contains("--stop-at: ", "999999");
         assertThat(command("replay --stop-at 0")).isEqualTo(ExitCode.USAGE);
 
         // a replay can be replayed, is what is replayed without a name, and may show more

@@ -1,12 +1,16 @@
 package dev.gyre.workloads.result;
 
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.harness.RecoveryCheck;
+import dev.gyre.core.history.Operation;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The reasons why a run or a sweep is not valid. Those that make it invalid come before those that leave it unknown. */
 final class Findings {
+    private static final List<ErrorCode> MISFITS = List.of(ErrorCode.NOT_SUPPORTED, ErrorCode.MALFORMED_REQUEST);
     private static final String NO_MAJORITY =
             "The faults never left a majority of the nodes running and connected for 3 s, so it is"
                     + " unknown whether the nodes could have served requests. Run again with another --seed or"
@@ -30,8 +34,17 @@ final class Findings {
                 functions.stream().map(Findings::neverServed).toList());
     }
 
-    /** Adds nodes that did not serve again at the end of the run. */
-    void addStall(RecoveryCheck.Violation stall) {
+    /** Adds nodes that did not serve again at the end of the run, or that never understood the workload. */
+    void addStall(RecoveryCheck.Violation stall, List<? extends Operation<?, ?>> history) {
+        if (history.stream().noneMatch(Operation::isOk)) {
+            for (var operation : history) {
+                if (operation.outcome() instanceof Outcome.Failed<?>(var error) && MISFITS.contains(error.code())) {
+                    violations.add("The nodes do not understand the requests of this workload: " + error.getMessage()
+                            + ". Choose the workload that they implement, or correct their messages.");
+                    return;
+                }
+            }
+        }
         violations.add(stall.description());
         if (stall.kind().equals(RecoveryCheck.FALSELY_READY)) {
             return;

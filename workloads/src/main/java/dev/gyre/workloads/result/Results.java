@@ -58,7 +58,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
                 findings.add(check.validity(), List.of(explanation));
                 findings.add(check.validity(), FailureContext.faults(run, explanation));
             }
-            run.stall().ifPresent(findings::addStall);
+            run.stall().ifPresent(stall -> findings.addStall(stall, run.history()));
             if (mustServe) {
                 findings.addNeverInjected(run.faults().missing());
                 findings.addNeverServed(stats.neverServed(), run.hadMajority());
@@ -145,7 +145,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
                     && recovery.get("sentence") instanceof String stall) {
                 // Releases before 0.4.0 stored no kind.
 var kind = recovery.get("kind") instanceof String given ? given : RecoveryCheck.NO_RECOVERY;
-findings.addStall(new RecoveryCheck.Violation(kind, stall));
+findings.addStall(new RecoveryCheck.Violation(kind, stall), history);
             }
             if (stored.get(NEVER_INJECTED) instanceof List<?> faults) {
                 findings.addNeverInjected(faults.stream().map(String::valueOf).toList());
