@@ -104,7 +104,7 @@ public record World(
      */
     public World orGuided(RandomStreams streams) {
         var random = streams.fork("guided world");
-        boolean isEarly = streams.seed() >= 0 && streams.seed() <= EARLY_SEEDS;
+        boolean isEarly = streams.originalSeed() >= 0 && streams.originalSeed() <= EARLY_SEEDS;
         boolean guides = isEarly ? !hasLongOutage && random.nextBoolean() : random.nextDouble() < GUIDED_SHARE;
         if (!guides) {
             return this;

@@ -19,6 +19,9 @@ public final class Choices {
     private long[] values = new long[1024];
     private int size;
 
+    /** The seed of the recorded run. */
+    long seed;
+
     /** Creates an empty sequence, for {@link RandomStreams#recordingTo}. */
     public Choices() {}
 
@@ -74,7 +77,8 @@ public final class Choices {
      */
     public Choices without(int from, int to) {
         var shorter = new Choices();
-        shorter.streams.addAll(streams);
+        shorter.seed = seed;
+ shorter.streams.addAll(streams);
         for (int i = 0; i < size; i++) {
             if (i < from || i >= to) {
                 shorter.add(drawnBy[i], values[i]);

@@ -42,6 +42,7 @@ public final class RandomStreams {
 
     /** Returns streams with the same values that also append every value drawn to {@code choices}. */
     public RandomStreams recordingTo(Choices choices) {
+ choices.seed = originalSeed();
         return new RandomStreams(seed, replayed, choices, rerun);
     }
 
@@ -60,6 +61,17 @@ public final class RandomStreams {
     /** Returns the seed, or 0 if these streams replay recorded choices. */
     public long seed() {
         return seed;
+    }
+
+    /**
+     * Returns the seed, or that of the recorded run if these streams replay choices.
+     *
+     * @hidden
+     * @since 0.4.0
+     */
+    @Internal
+    public long originalSeed() {
+        return replayed == null ? seed : replayed.seed;
     }
 
     /** Returns a new stream for {@code purpose}. The same seed and purpose always give the same sequence. */

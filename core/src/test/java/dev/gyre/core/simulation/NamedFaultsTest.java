@@ -118,6 +118,16 @@ class NamedFaultsTest {
         }
     }
 
+    @Test
+    void recordedChoicesRepeatALateSeed() {
+        var cluster = impatient(Duration.ofDays(9)).nemesis("all");
+        for (long seed = 1_000; seed < 1_010; seed++) {
+            var choices = cluster.record(seed, run -> {}).without(0, 0);
+
+            assertThat(cluster.replay(choices, run -> {}).hash()).isEqualTo(cluster.run(seed, run -> {}).hash());
+        }
+    }
+
     private static List<String> messages(Attempt attempt) {
         return attempt.transcript().orElseThrow().lines().stream()
                 .filter(line -> line.contains(" ping"))
