@@ -1,7 +1,5 @@
 package dev.gyre.admin;
 
-import dev.gyre.raft.RaftProblem;
-import java.net.ServerSocket;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +13,7 @@ import dev.gyre.core.Service;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
 import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.Command;
 import dev.gyre.raft.replicated.Maintenance;
@@ -26,6 +25,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;

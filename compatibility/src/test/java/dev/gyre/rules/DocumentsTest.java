@@ -86,7 +86,9 @@ class DocumentsTest {
     }
 
     private static List<Path> pages() throws IOException {
-        return filesIn("docs").stream().filter(file -> !file.toString().endsWith(".png")).toList();
+        return filesIn("docs").stream()
+                .filter(file -> !file.toString().endsWith(".png"))
+                .toList();
     }
 
     private static List<Path> documents() throws IOException {

@@ -47,7 +47,9 @@ class PromiseTest {
         assertThat(seen).containsExactly(Outcome.of(aborted));
 
         var unhandled = new Promise<Integer>();
-        unhandled.then(outcome -> Promise.of(new Outcome.Ok<>(outcome.orThrow()))).map(n -> n);
+        unhandled
+                .then(outcome -> Promise.of(new Outcome.Ok<>(outcome.orThrow())))
+                .map(n -> n);
         assertThatThrownBy(() -> unhandled.complete(Outcome.of(aborted))).isSameAs(aborted);
     }
 

@@ -31,7 +31,8 @@ public final class CountingEcho implements Service<CountingEcho.Msg, Void> {
 
     @Override
     public void step(Event<Msg, Void> event, Network<Msg> network) {
-        if (event instanceof Event.Received<Msg, Void>(var message) && message.payload() instanceof Msg.Echo(var text)) {
+        if (event instanceof Event.Received<Msg, Void>(var message)
+                && message.payload() instanceof Msg.Echo(var text)) {
             served++;
             network.reply(message, new Msg.EchoOk(text));
         }

@@ -98,8 +98,7 @@ class SettingsParserTest {
         var file = Files.writeString(folder.resolve("node.conf"), "node=n0\nlisten=7000\n");
         var config = read(List.of("--config", file.toString()), Map.of("GYRE_ADVERTISE", "0.0.0.0:7000"));
 
-        assertThatThrownBy(new SettingsParser(config)::settings)
-                .hasMessageStartingWith(file + ", line 2: listen: ");
+        assertThatThrownBy(new SettingsParser(config)::settings).hasMessageStartingWith(file + ", line 2: listen: ");
         assertThatThrownBy(new SettingsParser(config)::options)
                 .hasMessageStartingWith("GYRE_ADVERTISE: other nodes cannot connect to 0.0.0.0:7000");
     }

@@ -34,10 +34,12 @@ class FailureReportOfRaftTest {
 
     @Test
     void groupAppearsAsItsRoleTermAndPositions(@TempDir Path folder) {
-        var simulation = Simulation.of(Add.class, Failing::new).faults(FaultPlan.NONE).pages(folder);
+        var simulation =
+                Simulation.of(Add.class, Failing::new).faults(FaultPlan.NONE).pages(folder);
         var wait = Duration.ofSeconds(5);
 
-        assertThatThrownBy(() -> simulation.sweep(1, 1, run -> run.after(wait, () -> run.client().call("n0", new Add(1), wait))))
+        assertThatThrownBy(() -> simulation.sweep(
+                        1, 1, run -> run.after(wait, () -> run.client().call("n0", new Add(1), wait))))
                 .hasMessageContaining("raft.role: CANDIDATE → LEADER");
         assertThat(folder.resolve("seed-1.html"))
                 .content()

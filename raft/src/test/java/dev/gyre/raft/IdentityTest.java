@@ -346,7 +346,9 @@ class IdentityTest {
                     if (node.nodeId().equals("n1")) {
                         return probes.start(node);
                     }
-                    node.embed(RaftWire.class, part -> voterWithEntries(node.nodeId().equals("n0")));
+                    node.embed(
+                            RaftWire.class,
+                            part -> voterWithEntries(node.nodeId().equals("n0")));
                     return (event, network) -> {};
                 })
                 .faults(FaultPlan.NONE)

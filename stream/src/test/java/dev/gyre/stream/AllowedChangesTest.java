@@ -428,11 +428,7 @@ class AllowedChangesTest {
                 new Allowed(COUNTING, run -> run.job("job", GROUPS, COUNTING), 3, Verdict.KEEP, CONTINUED));
         row(
                 "change the number of key groups, which `Job.named` sets",
-                new Refused(
-                        COUNTING,
-                        run -> run.job("job", 16, COUNTING),
-                        false,
-                        List.of(" 8 ", " 16")));
+                new Refused(COUNTING, run -> run.job("job", 16, COUNTING), false, List.of(" 8 ", " 16")));
     }
 
     private void changesOfConnectors() {

@@ -98,7 +98,8 @@ class ChangedTypesTest {
         refuses(
                 ChangedTypesTest::counted,
                 numbers -> numbers.keyBy("rest", number -> "" + number % 4).fold("n", 0L, (n, number) -> n + 1),
-                "String", "Long");
+                "String",
+                "Long");
     }
 
     @Test
@@ -184,7 +185,8 @@ class ChangedTypesTest {
                 numbers -> numbers.keyBy("rest", number -> number % 4)
                         .keyLocal("half", number -> number % 2 == 0)
                         .fold("n", 0L, (n, number) -> n + 1),
-                "Long and Boolean", "Long and Long");
+                "Long and Boolean",
+                "Long and Long");
     }
 
     @Test

@@ -158,7 +158,8 @@ class ClusterProgramsTest {
                         .sink("out", Sinks.forEach(state -> {})));
 
         assertThatThrownBy(new ClusterScript(1, node -> job)::play)
-                .hasStackTraceContaining("\"state\"").hasStackTraceContaining("flow.types(");
+                .hasStackTraceContaining("\"state\"")
+                .hasStackTraceContaining("flow.types(");
     }
 
     @Test

@@ -161,7 +161,9 @@ public final class BugBench extends AbstractBenchCommand {
 
     private List<Subject> selectedSubjects() {
         var catalogue = runsControls ? Subject.controls() : Subject.bugs();
-        var all = catalogue.stream().filter(subject -> sets.contains(subject.family().set())).toList();
+        var all = catalogue.stream()
+                .filter(subject -> sets.contains(subject.family().set()))
+                .toList();
         var names = all.stream().map(Subject::name).toList();
         for (var prefix : prefixes) {
             if (names.stream().noneMatch(name -> name.startsWith(prefix))) {

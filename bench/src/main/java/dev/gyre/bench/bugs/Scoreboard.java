@@ -44,22 +44,31 @@ final class Scoreboard {
     }
 
     synchronized void printTables() {
-        group(trials, trial -> trial.workbench().name() + ", " + trial.subject().family().set()).forEach(this::printTable);
+        group(
+                        trials,
+                        trial -> trial.workbench().name() + ", "
+                                + trial.subject().family().set())
+                .forEach(this::printTable);
     }
 
     private void printTable(String title, List<Trial> table) {
         var columns = group(table, trial -> Long.toString(trial.firstSeed()));
         System.out.println();
         printRow(title + ": CPU seconds from seed", columns.keySet().stream());
-        group(table, trial -> trial.subject().name()).forEach((name, row) -> printRow(name, row.stream().map(this::cell)));
+        group(table, trial -> trial.subject().name())
+                .forEach((name, row) -> printRow(name, row.stream().map(this::cell)));
         printRow(
                 isControl(table.getFirst()) ? "passed" : "found",
-                columns.values().stream().map(column -> column.stream().filter(this::isSuccess).count() + " of " + column.size()));
+                columns.values().stream()
+                        .map(column -> column.stream().filter(this::isSuccess).count() + " of " + column.size()));
     }
 
     private String cell(Trial trial) {
         return switch (kind(trial)) {
-            case FAILED -> isControl(trial) ? "FAILED" : String.format(Locale.ROOT, "%.1f", result(trial).cpu().toMillis() / 1e3);
+            case FAILED ->
+                isControl(trial)
+                        ? "FAILED"
+                        : String.format(Locale.ROOT, "%.1f", result(trial).cpu().toMillis() / 1e3);
             case PASSED -> isControl(trial) ? "passed" : "missed";
             case ERROR -> "ERROR";
         };

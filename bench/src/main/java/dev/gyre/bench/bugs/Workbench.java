@@ -37,7 +37,11 @@ record Workbench(String name, Path executable) {
         var wallLimit = limit.multipliedBy(STUCK_FACTOR);
         var command = new ArrayList<>(pinning);
         command.addAll(List.of(executable.toAbsolutePath().toString(), "simulate", "--nemesis=all", "--no-shrink"));
-        command.addAll(List.of("-w", subject.family().workload(), "--service", subject.service().getName()));
+        command.addAll(List.of(
+                "-w",
+                subject.family().workload(),
+                "--service",
+                subject.service().getName()));
         command.add("--budget=" + (isControl ? limit : wallLimit.multipliedBy(2)).toSeconds());
         command.addAll(flags);
         if (!isControl) {

@@ -24,7 +24,9 @@ class SubjectTest {
     @Test
     void everyBugHasAFaultyLine() throws IOException {
         for (var subject : Subject.bugs()) {
-            assertThat(subject.faultyLines(Path.of("src/main/java"))).as(subject.name()).isNotEmpty();
+            assertThat(subject.faultyLines(Path.of("src/main/java")))
+                    .as(subject.name())
+                    .isNotEmpty();
         }
     }
 

@@ -242,7 +242,8 @@ final class PartitionEnumerator implements SplitEnumerator<PartitionSplit, Parti
                 .filter(split -> !split.isFinished())
                 .forEach(split -> ended.remove(split.name()));
         if (!ended.isEmpty()) {
-            var problem = OperatorProblem.PARTITIONS_ALREADY_ENDED.problem(ended.size() + " of its partitions, such as \""
+            var problem = OperatorProblem.PARTITIONS_ALREADY_ENDED.problem(ended.size()
+                    + " of its partitions, such as \""
                     + ended.first() + "\", had ended before this restart, so anything added to them is not read."
                     + " Use an unbounded source for input that grows");
             warnings.update(WarningLog.ofSource(name, List.of(problem)), System.nanoTime());

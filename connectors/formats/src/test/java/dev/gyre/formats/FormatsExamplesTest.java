@@ -58,8 +58,7 @@ class FormatsExamplesTest {
         var file = Files.writeString(input.resolve("a.csv"), "id,customer,amount\n1,Ann,10\n2,Bob,ten\n");
         var orders = TextFiles.file(file).as(Csv.of(Order.class));
         var job = Job.named("strict", flow -> flow.source("orders", orders).sink("none", Sinks.forEach(order -> {})));
-        assertThatThrownBy(() -> run(job))
-                .hasMessageContainingAll("line 3 of " + file, "\"amount\"", "\"ten\"");
+        assertThatThrownBy(() -> run(job)).hasMessageContainingAll("line 3 of " + file, "\"amount\"", "\"ten\"");
     }
 
     @Test

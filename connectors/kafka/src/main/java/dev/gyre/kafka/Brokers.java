@@ -116,7 +116,8 @@ final class Brokers implements AutoCloseable {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         var settings = new HashMap<String, String>();
         try {
-            for (var config : await(admin.describeConfigs(List.of(resource)).all()).values()) {
+            for (var config :
+                    await(admin.describeConfigs(List.of(resource)).all()).values()) {
                 config.entries().forEach(entry -> settings.put(entry.name(), entry.value()));
             }
         } catch (ApiException e) {

@@ -126,9 +126,11 @@ final class PartitionMonitor implements BackgroundThread.Task {
             }
         }
         if (!exposed.isEmpty()) {
-            long millis = Math.max(0, System.currentTimeMillis() - retention.orElseThrow().toMillis());
+            long millis = Math.max(
+                    0, System.currentTimeMillis() - retention.orElseThrow().toMillis());
             var horizons = finder.find(new Place.Time(Instant.ofEpochMilli(millis)), List.copyOf(exposed.keySet()));
-            exposed.forEach((partition, watch) -> Optional.ofNullable(horizons.get(partition)).ifPresent(watch::setHorizon));
+            exposed.forEach((partition, watch) ->
+                    Optional.ofNullable(horizons.get(partition)).ifPresent(watch::setHorizon));
         }
     }
 

@@ -46,11 +46,13 @@ record SourceSettings(
     }
 
     SourceSettings withEnd(Place place) {
-        return new SourceSettings(properties, topics, start, Optional.of(place), ifGone, listedEvery, readAheadBytes, seesTombstones);
+        return new SourceSettings(
+                properties, topics, start, Optional.of(place), ifGone, listedEvery, readAheadBytes, seesTombstones);
     }
 
     SourceSettings withIfGone(Place place) {
-        return new SourceSettings(properties, topics, start, end, Optional.of(place), listedEvery, readAheadBytes, seesTombstones);
+        return new SourceSettings(
+                properties, topics, start, end, Optional.of(place), listedEvery, readAheadBytes, seesTombstones);
     }
 
     SourceSettings withListedEvery(Duration interval) {

@@ -1,8 +1,8 @@
 package dev.gyre.core.checker;
 
-import java.util.Optional;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.SequencedMap;
 
 /**

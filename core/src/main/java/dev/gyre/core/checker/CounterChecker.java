@@ -96,7 +96,8 @@ public final class CounterChecker {
             return CheckResult.invalid("wrong-sum", wrong(errors.getFirst(), acceptable), details);
         }
         if (finalReads.isEmpty()) {
-            return CheckResult.unknown("nothing-observed", "No final read succeeded, so the history cannot be checked.", details);
+            return CheckResult.unknown(
+                    "nothing-observed", "No final read succeeded, so the history cannot be checked.", details);
         }
         if (acceptable.isBlurred()) {
             String sentence = "The " + unknownDeltas.size()

@@ -62,8 +62,7 @@ record CounterErrorExplanation(String anomaly, List<Operation<CounterInput, Coun
         if (add.input() instanceof CounterInput.Add(long delta)) {
             return delta;
         }
-        throw new IllegalArgumentException(
-                "operation " + add.index() + " is not an add");
+        throw new IllegalArgumentException("operation " + add.index() + " is not an add");
     }
 
     private static CounterErrorExplanation named(

@@ -56,7 +56,8 @@ public final class EchoChecker {
             return CheckResult.invalid("wrong-echo", describe(mismatches.getFirst()), details);
         }
         if (acknowledged == 0) {
-            return CheckResult.unknown("nothing-observed", "No echo was answered, so the history cannot be checked.", details);
+            return CheckResult.unknown(
+                    "nothing-observed", "No echo was answered, so the history cannot be checked.", details);
         }
         String sentence =
                 ReportPhrases.count(acknowledged, "echo reply", "echo replies") + " checked: each equals its request.";

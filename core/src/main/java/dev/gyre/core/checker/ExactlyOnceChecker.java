@@ -113,11 +113,13 @@ public final class ExactlyOnceChecker {
         details.put("final-read-count", finals);
         if (!wrong.isEmpty()) {
             // Prefer a final read: an add that it misses is lost, not merely delayed.
-            var worst = wrong.stream().filter(one -> isFinal(one.read)).findFirst().orElse(wrong.getFirst());
+            var worst =
+                    wrong.stream().filter(one -> isFinal(one.read)).findFirst().orElse(wrong.getFirst());
             return CheckResult.invalid(worst.explanation.anomaly(), sentence(worst), details);
         }
         if (finals == 0 && !adds.isEmpty()) {
-            return CheckResult.unknown("nothing-observed", "No final read succeeded, so it is unknown whether any add was lost.", details);
+            return CheckResult.unknown(
+                    "nothing-observed", "No final read succeeded, so it is unknown whether any add was lost.", details);
         }
         if (isBlurred) {
             String sentence = "Too many adds have an unknown outcome to check the reads exactly; every read is"

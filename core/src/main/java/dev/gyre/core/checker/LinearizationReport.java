@@ -82,11 +82,11 @@ record LinearizationReport<S, I, O>(
         var stuck = search.stuck();
         var prefix = search.longestPrefix();
         details.put("operation", name(stuck));
-details.put("operation-index", stuck.index());
-details.put("operation-type", stuck.input().getClass().getSimpleName());
-if (stuck.outcome() instanceof Outcome.Failed<O>(var error)) {
-details.put("operation-error", error.code().value());
-}
+        details.put("operation-index", stuck.index());
+        details.put("operation-type", stuck.input().getClass().getSimpleName());
+        if (stuck.outcome() instanceof Outcome.Failed<O>(var error)) {
+            details.put("operation-error", error.code().value());
+        }
         details.put(
                 "states",
                 search.statesMet().stream().limit(LISTED_MAX).map(this::shorten).toList());

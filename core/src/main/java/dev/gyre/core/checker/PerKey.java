@@ -1,12 +1,12 @@
 package dev.gyre.core.checker;
 
-import java.util.Optional;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.checker.internal.ReportPhrases;
 import dev.gyre.core.history.Operation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -51,7 +51,7 @@ public final class PerKey {
         String sentence = ReportPhrases.count(histories.size(), "key", "keys") + " checked with "
                 + ReportPhrases.count(history.size(), "operation", "operations") + ": each is valid.";
         Optional<String> kind = Optional.empty();
-var failures = new ArrayList<String>();
+        var failures = new ArrayList<String>();
         var unknown = new ArrayList<String>();
         var results = new LinkedHashMap<String, Object>();
         for (var entry : histories.entrySet()) {
@@ -63,7 +63,7 @@ var failures = new ArrayList<String>();
             (result.validity() == Validity.INVALID ? failures : unknown).add(key);
             if (worst.compareTo(result.validity()) < 0) {
                 worst = result.validity();
-kind = result.kind();
+                kind = result.kind();
                 sentence = "Key " + key + ": " + result.sentence();
             }
             if (results.size() < RESULTS_MAX) {
@@ -76,7 +76,7 @@ kind = result.kind();
         details.put("unknown", unknown);
         details.put("results", results);
         var combined = new CheckResult(worst, sentence, details);
-return kind.map(combined::withKind).orElse(combined);
+        return kind.map(combined::withKind).orElse(combined);
     }
 
     /** Returns a copy of an operation with a different input and outcome. */

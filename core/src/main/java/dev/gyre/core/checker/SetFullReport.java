@@ -59,15 +59,21 @@ final class SetFullReport {
     }
 
     /** Returns the kind of the violation that the sentence explains. */
-private String anomaly() {
-if (!lost.isEmpty()) { return "lost-element"; }
-if (unexpected.isEmpty()) { return "incomplete-final-read"; }
-var add = unexpected.getFirst().add;
-if (add == null) { return "invented-element"; }
-return add.isOk() || add.isUnknown() ? "premature-element" : "failed-add";
-}
+    private String anomaly() {
+        if (!lost.isEmpty()) {
+            return "lost-element";
+        }
+        if (unexpected.isEmpty()) {
+            return "incomplete-final-read";
+        }
+        var add = unexpected.getFirst().add;
+        if (add == null) {
+            return "invented-element";
+        }
+        return add.isOk() || add.isUnknown() ? "premature-element" : "failed-add";
+    }
 
-private SequencedMap<String, Object> details() {
+    private SequencedMap<String, Object> details() {
         var details = new LinkedHashMap<String, Object>();
         duplicatedSentence().ifPresent(warning -> details.put("warning", warning));
         details.put("attempt-count", attempted.size());

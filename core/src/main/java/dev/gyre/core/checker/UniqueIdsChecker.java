@@ -69,7 +69,8 @@ public final class UniqueIdsChecker {
             return CheckResult.invalid("duplicate-id", sentence(repeated), details);
         }
         if (acknowledged == 0) {
-            return CheckResult.unknown("nothing-observed", "No id was returned, so the history cannot be checked.", details);
+            return CheckResult.unknown(
+                    "nothing-observed", "No id was returned, so the history cannot be checked.", details);
         }
         String sentence = ReportPhrases.count(acknowledged, "id", "ids") + " checked: all are unique.";
         return new CheckResult(Validity.VALID, sentence, details);

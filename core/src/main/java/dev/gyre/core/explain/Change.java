@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param before the old value, or null if the entry was added
  * @param after the new value, or null if the entry was removed
  */
-record Change(String path, @Nullable String before, @Nullable String after) {
+record Change(
+        String path, @Nullable String before, @Nullable String after) {
     /** Returns the path without keys and indexes, which is the same for all entries of a collection. */
     String field() {
         int open = path.indexOf('[');
@@ -51,7 +52,8 @@ record Change(String path, @Nullable String before, @Nullable String after) {
             var now = components(after, start);
             for (int i = 0; old.size() == now.size() && i < old.size(); i++) {
                 if (!old.get(i).equals(now.get(i))) {
-                    differing.add(old.get(i) + " → " + now.get(i).substring(now.get(i).indexOf(' ') + 1));
+                    differing.add(
+                            old.get(i) + " → " + now.get(i).substring(now.get(i).indexOf(' ') + 1));
                 }
             }
         }

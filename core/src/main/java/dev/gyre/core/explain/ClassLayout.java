@@ -90,8 +90,7 @@ record ClassLayout(Kind kind, String name, Map<String, Field> fields) {
                                 || PRINTABLE.stream().anyMatch(known -> known.isAssignableFrom(type))
                         ? Kind.PRINTABLE
                         : Kind.OPAQUE;
-            case GYRE ->
-                type.isRecord() && Modifier.isPublic(type.getModifiers()) ? Kind.FIELDS : Kind.OPAQUE;
+            case GYRE -> type.isRecord() && Modifier.isPublic(type.getModifiers()) ? Kind.FIELDS : Kind.OPAQUE;
             case USER -> {
                 if (TOOLS.matcher(type.getName()).matches()) {
                     yield Kind.OPAQUE;
@@ -103,7 +102,8 @@ record ClassLayout(Kind kind, String name, Map<String, Field> fields) {
 
     private static boolean inheritsFromJdk(Class<?> type, String iteration) {
         return Stream.of(type.getMethods())
-                .filter(method -> method.getName().equals(iteration) || method.getName().equals("size"))
+                .filter(method ->
+                        method.getName().equals(iteration) || method.getName().equals("size"))
                 .allMatch(method -> Origin.of(method.getDeclaringClass()) == Origin.JDK);
     }
 

@@ -41,7 +41,9 @@ public final class ConsoleReport {
                 room -= block.size();
             }
         }
-        return Stream.concat(blocks.values().stream().flatMap(List::stream), explanation.stop.or(explanation.noReturn::describe).stream())
+        return Stream.concat(
+                        blocks.values().stream().flatMap(List::stream),
+                        explanation.stop.or(explanation.noReturn::describe).stream())
                 .map(line -> CONTROL.matcher(line).replaceAll(" "))
                 .toList();
     }
@@ -83,7 +85,10 @@ public final class ConsoleReport {
         var groups = new LinkedHashMap<Object, List<Effect>>();
         for (var effect : step.effects) {
             // Gyre's own messages say less than the fields that show its state.
-            boolean isInternal = effect.message() != null && !effect.message().isToClient() && effect.stack().isEmpty() && !step.changes.isEmpty();
+            boolean isInternal = effect.message() != null
+                    && !effect.message().isToClient()
+                    && effect.stack().isEmpty()
+                    && !step.changes.isEmpty();
             if (priority(effect) > 0 && !isInternal) {
                 var key = effect.message() == null ? effect.kind() : List.of(effect.text(), effect.stack());
                 groups.computeIfAbsent(key, absent -> new ArrayList<>()).add(effect);

@@ -10,7 +10,11 @@ import org.jspecify.annotations.Nullable;
  * @param stack the innermost calls in the user's code, or an empty list if they are unknown
  * @param message the message, if the effect is a send
  */
-record Effect(Kind kind, String text, List<SourceLine> stack, @Nullable Transmission message) {
+record Effect(
+        Kind kind,
+        String text,
+        List<SourceLine> stack,
+        @Nullable Transmission message) {
     enum Kind {
         SEND,
         WRITE,

@@ -37,8 +37,7 @@ final class Habits {
             }
             fields.forEach(field -> fieldCounts.merge(field, step.isStart() ? 0 : 1, Integer::sum));
             var effects = new LinkedHashSet<Object>();
-            step.effects.forEach(effect -> effects.add(
-                    List.of(effect.type(), effect.stack())));
+            step.effects.forEach(effect -> effects.add(List.of(effect.type(), effect.stack())));
             var event = VALUES.matcher(step.label).replaceAll("");
             var behavior = known.computeIfAbsent(new Behavior(event, fields, effects), Function.identity());
             behaviors.put(step, behavior);
@@ -72,7 +71,8 @@ final class Habits {
     List<Change> notable(Step step) {
         return step.changes.stream()
                 .filter(change -> !change.isSize())
-                .sorted(Comparator.comparingDouble(change -> change.describe().length() / Math.sqrt(rarity(step, change))))
+                .sorted(Comparator.comparingDouble(
+                        change -> change.describe().length() / Math.sqrt(rarity(step, change))))
                 .toList();
     }
 
@@ -95,7 +95,8 @@ final class Habits {
     /** Returns whether a step does nothing, or only the housekeeping of an embedded Raft group. */
     private static boolean isIdle(Step step) {
         if (step.label.startsWith("raft_") || step.label.equals(NodeRecorder.INTERNAL_TIMER)) {
-            return step.changes.isEmpty() && step.effects.stream().allMatch(effect -> effect.stack().isEmpty());
+            return step.changes.isEmpty()
+                    && step.effects.stream().allMatch(effect -> effect.stack().isEmpty());
         }
         return step.received == null && step.effects.isEmpty();
     }

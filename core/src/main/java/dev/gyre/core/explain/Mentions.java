@@ -53,6 +53,9 @@ final class Mentions {
     }
 
     private static List<String> literals(String value) {
-        return LITERAL.matcher(value).results().map(match -> match.group().replace("\"", "")).toList();
+        return LITERAL.matcher(value)
+                .results()
+                .map(match -> match.group().replace("\"", ""))
+                .toList();
     }
 }

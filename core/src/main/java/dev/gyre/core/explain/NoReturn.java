@@ -78,7 +78,8 @@ public final class NoReturn {
     Optional<Step> point() {
         return Optional.ofNullable(point).filter(step -> {
             var before = failures.lowerEntry(step.number);
-            return failures.getOrDefault(step.number, FUTURES) - (before == null ? FUTURES / 2 : before.getValue()) >= JUMP_MIN;
+            return failures.getOrDefault(step.number, FUTURES) - (before == null ? FUTURES / 2 : before.getValue())
+                    >= JUMP_MIN;
         });
     }
 

@@ -77,7 +77,8 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     private void readFields(Step step) {
         if (run.isKeeping()) {
             var all = new LinkedHashMap<>(roots);
-            summaries.forEach((name, summary) -> summary.get().forEach((key, value) -> all.put(name + "." + key, value)));
+            summaries.forEach(
+                    (name, summary) -> summary.get().forEach((key, value) -> all.put(name + "." + key, value)));
             var next = run.snapshot(all);
             step.changes = next.changesSince(state);
             state = next;

@@ -42,7 +42,10 @@ final class PageData {
                 .put("isExact", explanation.symptoms.isExact())
                 .put("noReturn", number(explanation.noReturn.point().orElse(null)))
                 .put("noReturnText", explanation.noReturn.describe().orElse(""));
-        fill(json.putArray("picks"), explanation.picks, (row, pick) -> row.add(pick.step().number).add(pick.why()));
+        fill(
+                json.putArray("picks"),
+                explanation.picks,
+                (row, pick) -> row.add(pick.step().number).add(pick.why()));
         fill(json.putArray("steps"), explanation.run.steps, this::writeStep);
         fill(json.putArray("messages"), messages.keySet(), this::writeMessage);
         fill(json.putArray("stacks"), stacks.keySet(), (row, stack) -> fill(row, stack, this::writeFrame));
@@ -63,13 +66,19 @@ final class PageData {
         var changes = new LinkedHashSet<>(explanation.changes(step));
         row.add(changes.isEmpty() ? step.changes.size() : changes.size()); // the rest only keep the state complete
         changes.addAll(step.changes);
-        fill(row.addArray(), changes, (cells, change) -> cells.add(text(change.path()))
-                .add(text(change.before()))
-                .add(text(change.after())));
-        fill(row.addArray(), step.effects, (cells, effect) -> cells.add(name(effect.kind()))
-                .add(text(effect.text()))
-                .add(position(stacks, effect.stack()))
-                .add(position(messages, effect.message())));
+        fill(
+                row.addArray(),
+                changes,
+                (cells, change) -> cells.add(text(change.path()))
+                        .add(text(change.before()))
+                        .add(text(change.after())));
+        fill(
+                row.addArray(),
+                step.effects,
+                (cells, effect) -> cells.add(name(effect.kind()))
+                        .add(text(effect.text()))
+                        .add(position(stacks, effect.stack()))
+                        .add(position(messages, effect.message())));
         var unsynced = row.addArray();
         step.unsynced.forEach(writer -> unsynced.add(writer.number));
     }

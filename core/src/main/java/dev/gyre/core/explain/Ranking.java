@@ -103,7 +103,9 @@ final class Ranking {
     }
 
     private static boolean isQuietSync(Step step) {
-        return step.kind == Step.Kind.SYNC && !step.hasFailedToSync && step.sent().isEmpty();
+        return step.kind == Step.Kind.SYNC
+                && !step.hasFailedToSync
+                && step.sent().isEmpty();
     }
 
     /** Weighs faults, operations and unusual steps. In a shrunk run, all faults and operations are necessary. */
@@ -165,13 +167,17 @@ final class Ranking {
         for (var step : steps) {
             for (var message : step.sent()) {
                 var reader = readers.get(message.dest);
-                if (reader == null || step.number > reader.number || message.dest.equals(message.src) || !message.isMissingAt(reader)) {
+                if (reader == null
+                        || step.number > reader.number
+                        || message.dest.equals(message.src)
+                        || !message.isMissingAt(reader)) {
                     continue;
                 }
-                boolean isOfSymptom = step.kind != Step.Kind.TIMER
-                        && chain(step).stream().anyMatch(symptoms.steps()::contains);
+                boolean isOfSymptom =
+                        step.kind != Step.Kind.TIMER && chain(step).stream().anyMatch(symptoms.steps()::contains);
                 boolean isSuperseded = message.sentNanos < heardUpTo.getOrDefault(message.src + " " + message.dest, 0L);
-                if ((isOfSymptom || !isSuperseded) && seen.add(String.join(" ", message.src, message.dest, message.type, "" + isOfSymptom))) {
+                if ((isOfSymptom || !isSuperseded)
+                        && seen.add(String.join(" ", message.src, message.dest, message.type, "" + isOfSymptom))) {
                     add(
                             step,
                             isOfSymptom ? EVIDENCE : habits.isRoutine(step) ? CONTEXT / 2 : CONTEXT,
@@ -243,12 +249,19 @@ final class Ranking {
                         .flatMap(change -> Stream.ofNullable(writers.get(step.node + " " + change.path())))
                         .filter(writer -> writer.sent().stream().anyMatch(message -> message.inReplyTo >= 0))
                         .toList();
-                acknowledgers.forEach(writer -> add(writer, 1.4 * EVIDENCE, "acknowledged, but lost in #" + step.number));
+                acknowledgers.forEach(
+                        writer -> add(writer, 1.4 * EVIDENCE, "acknowledged, but lost in #" + step.number));
                 // Next to such a loss, the fields that are never stored would only distract.
                 for (var change : acknowledgers.isEmpty() ? forgotten : List.<Change>of()) {
                     var writer = writers.get(step.node + " " + change.path());
                     if (writer != null && !writer.isStart()) {
-                        add(writer, HINT * Math.max(mentions.match(change), habits.rarity(writer, change) * habits.rarity(writer)), "forgotten in #" + step.number);
+                        add(
+                                writer,
+                                HINT
+                                        * Math.max(
+                                                mentions.match(change),
+                                                habits.rarity(writer, change) * habits.rarity(writer)),
+                                "forgotten in #" + step.number);
                     }
                 }
             }
@@ -295,7 +308,9 @@ final class Ranking {
                 if (Long.parseLong(after.group(1)) > Long.parseLong(before.group(1))) {
                     increases.merge(change.field(), 1, Integer::sum);
                 } else {
-                    decreases.computeIfAbsent(change.field(), absent -> new ArrayList<>()).add(step);
+                    decreases
+                            .computeIfAbsent(change.field(), absent -> new ArrayList<>())
+                            .add(step);
                 }
             }
         }
@@ -311,11 +326,14 @@ final class Ranking {
         var ticks = new TreeMap<String, List<Step>>();
         for (var step : steps) {
             if (step.kind == Step.Kind.TIMER && readers.containsKey(step.node)) {
-                ticks.computeIfAbsent(step.node + " " + step.label, absent -> new ArrayList<>()).add(step);
+                ticks.computeIfAbsent(step.node + " " + step.label, absent -> new ArrayList<>())
+                        .add(step);
             }
         }
         for (var all : ticks.values()) {
-            int silent = (int) all.reversed().stream().takeWhile(tick -> tick.sent().isEmpty()).count();
+            int silent = (int) all.reversed().stream()
+                    .takeWhile(tick -> tick.sent().isEmpty())
+                    .count();
             if (silent >= SILENT_TICKS_MIN && silent < all.size()) {
                 add(all.get(all.size() - silent - 1), HINT, "");
                 add(all.get(all.size() - silent), HINT, "from here on, this timer sends nothing");
@@ -328,9 +346,12 @@ final class Ranking {
         var byType = new TreeMap<String, List<Step>>();
         for (var step : steps) {
             var timer = step.kind == Step.Kind.TIMER ? Stream.of(habits.of(step).event()) : Stream.<String>empty();
-            var signals = step.effects.stream().filter(effect -> effect.kind() == Effect.Kind.SIGNAL).map(Effect::type);
+            var signals = step.effects.stream()
+                    .filter(effect -> effect.kind() == Effect.Kind.SIGNAL)
+                    .map(Effect::type);
             Stream.concat(timer, signals)
-                    .forEach(type -> byType.computeIfAbsent(type, absent -> new ArrayList<>()).add(step));
+                    .forEach(type -> byType.computeIfAbsent(type, absent -> new ArrayList<>())
+                            .add(step));
         }
         for (var all : byType.values()) {
             for (var step : all) {
@@ -349,7 +370,8 @@ final class Ranking {
             if (weights.isEmpty()) {
                 break;
             }
-            var best = Collections.max(weights.entrySet(), Map.Entry.comparingByValue()).getKey();
+            var best = Collections.max(weights.entrySet(), Map.Entry.comparingByValue())
+                    .getKey();
             weights.remove(best);
             picks.add(new Pick(best, strongestReason(best)));
             weights.replaceAll((step, weight) -> habits.of(step).equals(habits.of(best)) ? weight * 0.65 : weight);

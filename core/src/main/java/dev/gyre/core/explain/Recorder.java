@@ -161,7 +161,9 @@ public final class Recorder {
 
     /** Records the end of all faults whose keys start with {@code prefix}. */
     public void faultsEnded(String prefix) {
-        List.copyOf(activeFaults.keySet()).stream().filter(key -> key.startsWith(prefix)).forEach(this::faultEnded);
+        List.copyOf(activeFaults.keySet()).stream()
+                .filter(key -> key.startsWith(prefix))
+                .forEach(this::faultEnded);
     }
 
     /** Records that the run was given up after its latest step, as in a livelock, and where its timer was set. */
@@ -179,7 +181,9 @@ public final class Recorder {
 
     /** Returns whether the current step is kept, rather than only counted. */
     public boolean isKeeping() {
-        return (skipped == 0 || count > skipped) && count <= skipped + STEPS_MAX && stepsAfterFailure <= AFTERMATH_STEPS;
+        return (skipped == 0 || count > skipped)
+                && count <= skipped + STEPS_MAX
+                && stepsAfterFailure <= AFTERMATH_STEPS;
     }
 
     Step newStep(String node, Step.Kind kind, String label) {

@@ -78,7 +78,8 @@ public record Reporting(Optional<Path> pages, Duration futuresTime, int step, Op
         if (!run.fails(Rerun.recorded(recorder))) {
             return Optional.empty();
         }
-        var end = recorder.forEnd(blamed).filter(second -> run.fails(Rerun.recorded(second.reportingProgress(progress))));
+        var end =
+                recorder.forEnd(blamed).filter(second -> run.fails(Rerun.recorded(second.reportingProgress(progress))));
         var explanation = new Explanation(end.orElse(recorder), blamed, run.verdict());
         if (step > 0) {
             explanation.stop = Optional.of(recorder.describeStop());
@@ -97,7 +98,11 @@ public record Reporting(Optional<Path> pages, Duration futuresTime, int step, Op
      * @param shrinking the budget with which the run was shrunk, if it was
      */
     public String writePage(
-            Explanation explanation, long seed, String verdict, Optional<String> replay, Optional<ShrinkBudget> shrinking) {
+            Explanation explanation,
+            long seed,
+            String verdict,
+            Optional<String> replay,
+            Optional<ShrinkBudget> shrinking) {
         if (pages.isEmpty()) {
             return "For a page with every step, run with -D" + PAGES + "=FOLDER.";
         }

@@ -30,7 +30,7 @@ final class Snapshot {
 
     private final int entriesMax;
     private final Map<String, String> values = new LinkedHashMap<>();
-    
+
     /** The types of the fields that hold no state, which are shown only if they replace a value. */
     private final Map<String, String> opaqueTypes = new LinkedHashMap<>();
 
@@ -101,7 +101,10 @@ final class Snapshot {
                 if (isEntry) {
                     values.put(part.path, opaque.type());
                 } else if (part.path.isEmpty() && part.value != null) { // a lambda's state is what it has captured
-                    readFields(part, opaque.type(), ClassLayout.of(part.value.getClass()).read(part.value));
+                    readFields(
+                            part,
+                            opaque.type(),
+                            ClassLayout.of(part.value.getClass()).read(part.value));
                 } else {
                     opaqueTypes.put(part.path, opaque.type());
                 }

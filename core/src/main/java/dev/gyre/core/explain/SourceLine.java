@@ -24,7 +24,9 @@ record SourceLine(String className, String method, String file, int line) {
                 .toList());
         frames.forEach(frame -> sources.searchNear(frame.getDeclaringClass()));
         var lines = new LinkedHashMap<String, SourceLine>(); // a lambda is often on the line of its caller
-        frames.stream().map(frame -> of(frame.toStackTraceElement())).forEach(line -> lines.putIfAbsent(line.place(), line));
+        frames.stream()
+                .map(frame -> of(frame.toStackTraceElement()))
+                .forEach(line -> lines.putIfAbsent(line.place(), line));
         return List.copyOf(lines.values());
     }
 

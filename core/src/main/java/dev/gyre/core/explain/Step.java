@@ -61,7 +61,9 @@ final class Step {
     }
 
     List<Transmission> sent() {
-        return effects.stream().flatMap(effect -> Stream.ofNullable(effect.message())).toList();
+        return effects.stream()
+                .flatMap(effect -> Stream.ofNullable(effect.message()))
+                .toList();
     }
 
     boolean has(Effect.Kind wanted) {

@@ -38,8 +38,8 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) 
         for (var blame : blamed) {
             requests.stream()
                     .filter(request -> blame.covers(request) && !named.contains(request))
-                    .min(Comparator.comparingLong(
-                            request -> blame.distance(request, replyTo.apply(request).orElse(null))))
+                    .min(Comparator.comparingLong(request ->
+                            blame.distance(request, replyTo.apply(request).orElse(null))))
                     .ifPresent(named::add);
         }
         boolean isExact = !named.isEmpty();

@@ -33,6 +33,7 @@ public final class Transmission {
     final List<Step> deliveries = new ArrayList<>(1);
 
     @Nullable Step sender;
+
     @Nullable String loss;
 
     /** Creates a message whose sender is unknown. {@link Recorder#sent} creates the others. */

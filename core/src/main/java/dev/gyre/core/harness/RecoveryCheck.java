@@ -23,10 +23,10 @@ public final class RecoveryCheck {
     public static final long RETRY_NANOS = 250_000_000;
 
     /** The kind of violation in which a healed node does not serve. */
-public static final String NO_RECOVERY = "no-recovery";
+    public static final String NO_RECOVERY = "no-recovery";
 
-/** The kind of violation in which a faulty node claims to be ready. */
-public static final String FALSELY_READY = "falsely-ready";
+    /** The kind of violation in which a faulty node claims to be ready. */
+    public static final String FALSELY_READY = "falsely-ready";
 
     /** The errors that describe the stored value, which only a node that has served the request can know. */
     private static final List<ErrorCode> ANSWERS =
@@ -46,9 +46,9 @@ public static final String FALSELY_READY = "falsely-ready";
      *
      * @param kind {@link #NO_RECOVERY} or {@link #FALSELY_READY}
      */
-public record Violation(String kind, String description) {}
+    public record Violation(String kind, String description) {}
 
-/** The cluster under test, and the time in which it runs. */
+    /** The cluster under test, and the time in which it runs. */
     public interface Cluster {
         /** Returns the current time in nanoseconds. */
         long nowNanos();
@@ -147,17 +147,22 @@ public record Violation(String kind, String description) {}
     private Optional<Violation> violation() {
         var limit = BigDecimal.valueOf(limitNanos, 9).stripTrailingZeros().toPlainString() + " s";
         if (!stalled.isEmpty()) {
-            return Optional.of(new Violation(NO_RECOVERY, "The cluster does not recover: " + String.join(", ", stalled.keySet())
-                    + " did not serve for " + limit + ", although "
-                    + (faulty.isEmpty()
-                            ? "all faults were healed."
-                            : "a majority was healed, and only " + String.join(", ", faulty) + " stayed faulty.")
-                    + String.join("", stalled.values())));
+            return Optional.of(new Violation(
+                    NO_RECOVERY,
+                    "The cluster does not recover: " + String.join(", ", stalled.keySet())
+                            + " did not serve for " + limit + ", although "
+                            + (faulty.isEmpty()
+                                    ? "all faults were healed."
+                                    : "a majority was healed, and only " + String.join(", ", faulty)
+                                            + " stayed faulty.")
+                            + String.join("", stalled.values())));
         }
         if (!falselyReady.isEmpty()) {
-            return Optional.of(new Violation(FALSELY_READY, "A node is ready but cannot serve: " + String.join(", ", falselyReady.keySet())
-                    + " did not serve for " + limit + ", and should have called Monitoring.notReady."
-                    + String.join("", falselyReady.values())));
+            return Optional.of(new Violation(
+                    FALSELY_READY,
+                    "A node is ready but cannot serve: " + String.join(", ", falselyReady.keySet())
+                            + " did not serve for " + limit + ", and should have called Monitoring.notReady."
+                            + String.join("", falselyReady.values())));
         }
         return Optional.empty();
     }

@@ -17,7 +17,7 @@ final class DirectoryStorageFile implements ForceableFile {
     private final FileChannel channel;
     private final OpenFiles.Entry entry;
     private final AtomicLong size;
- private boolean isClosed;
+    private boolean isClosed;
 
     /** The syncs in progress, for which the channel stays open. One that failed would make all later ones fail. */
     private int openSyncs;
@@ -29,7 +29,7 @@ final class DirectoryStorageFile implements ForceableFile {
         this.channel = channel;
         this.entry = entry;
         this.size = entry.size();
- size.accumulateAndGet(channel.size(), Math::max);
+        size.accumulateAndGet(channel.size(), Math::max);
     }
 
     @Override
@@ -93,12 +93,12 @@ final class DirectoryStorageFile implements ForceableFile {
     @Override
     public Promise<Storage.Synced> sync() {
         openSyncs++;
- var synced = storage.sync(path, () -> channel.force(false));
- synced.whenDone(outcome -> {
- openSyncs--;
- closeChannelIfUnused();
-});
- return synced;
+        var synced = storage.sync(path, () -> channel.force(false));
+        synced.whenDone(outcome -> {
+            openSyncs--;
+            closeChannelIfUnused();
+        });
+        return synced;
     }
 
     @Override
@@ -109,17 +109,17 @@ final class DirectoryStorageFile implements ForceableFile {
     @Override
     public void close() {
         if (!isClosed) {
- isClosed = true;
- storage.closed(entry);
- closeChannelIfUnused();
-}
-}
+            isClosed = true;
+            storage.closed(entry);
+            closeChannelIfUnused();
+        }
+    }
 
-private void closeChannelIfUnused() {
- if (!isClosed || openSyncs > 0) {
- return;
-}
-try {
+    private void closeChannelIfUnused() {
+        if (!isClosed || openSyncs > 0) {
+            return;
+        }
+        try {
             channel.close();
         } catch (IOException e) {
             throw DirectoryStorage.failure(path, "cannot be closed", e);

@@ -27,18 +27,18 @@ final class OpenFiles {
     static final class Entry {
         private final String name;
         private final Optional<Object> key;
-private final AtomicLong size;
+        private final AtomicLong size;
 
         private Entry(String name, Optional<Object> key, AtomicLong size) {
             this.name = name;
             this.key = key;
- this.size = size;
-}
+            this.size = size;
+        }
 
-/** Returns the cached size, which all openings of the file share. */
-AtomicLong size() {
- return size;
-}
+        /** Returns the cached size, which all openings of the file share. */
+        AtomicLong size() {
+            return size;
+        }
     }
 
     OpenFiles(Path folder) {
@@ -47,9 +47,10 @@ AtomicLong size() {
 
     Entry add(String name) {
         var key = keyOf(name);
- var first = new Openings(1, new AtomicLong());
- var all = key.map(file -> openings.merge(file, first, (others, one) -> new Openings(others.count + 1, others.size)));
- var entry = new Entry(name, key, all.orElse(first).size);
+        var first = new Openings(1, new AtomicLong());
+        var all = key.map(
+                file -> openings.merge(file, first, (others, one) -> new Openings(others.count + 1, others.size)));
+        var entry = new Entry(name, key, all.orElse(first).size);
         entries.put(name, entry);
         return entry;
     }
@@ -60,7 +61,8 @@ AtomicLong size() {
 
     void remove(Entry entry) {
         entries.remove(entry.name, entry);
- entry.key.ifPresent(key -> openings.computeIfPresent(key, (file, all) -> all.count == 1 ? null : new Openings(all.count - 1, all.size)));
+        entry.key.ifPresent(key -> openings.computeIfPresent(
+                key, (file, all) -> all.count == 1 ? null : new Openings(all.count - 1, all.size)));
     }
 
     /** Returns an open file whose name is gone, or now belongs to another file. */

@@ -78,7 +78,8 @@ final class ClassFileReader {
         var attributes = readAttributes();
         Optional.ofNullable(attributes.get("BootstrapMethods")).ifPresent(this::readBootstrapMethods);
         var methods = new LinkedHashMap<String, List<Use>>();
-        members.forEach((signature, code) -> methods.put(signature, code.map(this::readCode).orElse(List.of())));
+        members.forEach((signature, code) ->
+                methods.put(signature, code.map(this::readCode).orElse(List.of())));
         var source = attributes.get("SourceFile");
         return new ClassFile(name, source == null ? "Unknown Source" : text(at(source)), supertypes, methods);
     }

@@ -166,7 +166,8 @@ public final class ServiceInspection {
     /** Returns a class, its superclasses, and then their interfaces. */
     private Stream<ClassFile> hierarchy(String type) {
         return file(type).stream()
-                .flatMap(file -> Stream.concat(Stream.of(file), file.supertypes().stream().flatMap(this::hierarchy)));
+                .flatMap(file -> Stream.concat(
+                        Stream.of(file), file.supertypes().stream().flatMap(this::hierarchy)));
     }
 
     private boolean isOwn(String type) {

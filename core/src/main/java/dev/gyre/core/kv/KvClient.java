@@ -105,7 +105,8 @@ public final class KvClient<V> {
     }
 
     private static <V> KvClient<V> of(NodeContext<?, ?> node, String service, Type valueType) {
-        return new KvClient<>(node.networkFor(KvMessage.class), service, Json.MAPPER.constructType(valueType), DEFAULT_TIMEOUT);
+        return new KvClient<>(
+                node.networkFor(KvMessage.class), service, Json.MAPPER.constructType(valueType), DEFAULT_TIMEOUT);
     }
 
     /** Returns a client for the same service with another timeout, which must be positive. */

@@ -56,6 +56,8 @@ public sealed interface RegisterOp {
     @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
     static RegisterOp fromJson(JsonNode json) {
         var op = OpArray.read(json, "w");
-        return op.isRead() ? new Read(op.key(), op.value().isNull() ? null : op.number()) : new Write(op.key(), op.number());
+        return op.isRead()
+                ? new Read(op.key(), op.value().isNull() ? null : op.number())
+                : new Write(op.key(), op.number());
     }
 }

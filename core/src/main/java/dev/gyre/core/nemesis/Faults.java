@@ -86,10 +86,14 @@ public final class Faults {
                     (net, src, dest) -> net.slow(src, dest, 1)),
             new LinkFault(CLOG, SimulatedNetwork::clog, SimulatedNetwork::unclog),
             new MessageFault(
-                    new RandomShareFault(LOSS, MESSAGES, (target, share) -> target.network().lose(share)),
+                    new RandomShareFault(
+                            LOSS, MESSAGES, (target, share) -> target.network().lose(share)),
                     SimulatedNetwork.Fate.LOST),
             new MessageFault(
-                    new RandomShareFault(DUPLICATE, MESSAGES, (target, share) -> target.network().duplicate(share)),
+                    new RandomShareFault(
+                            DUPLICATE,
+                            MESSAGES,
+                            (target, share) -> target.network().duplicate(share)),
                     SimulatedNetwork.Fate.REPEATED),
             new MessageFault(new ReorderFault(), SimulatedNetwork.Fate.HELD),
             new NodeFault(

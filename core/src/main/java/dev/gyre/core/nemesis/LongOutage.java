@@ -57,10 +57,7 @@ final class LongOutage implements FaultType {
                     "the fault " + name() + " needs 0 to " + (long) MAX_SECONDS + " seconds, not " + text);
         }
         target.agenda().suspend();
-        pass(
-                target,
-                Duration.ofSeconds((long) seconds),
-                target.activity().events() + EVENTS_MAX);
+        pass(target, Duration.ofSeconds((long) seconds), target.activity().events() + EVENTS_MAX);
         return "of up to " + text + " s, in which the clients are idle";
     }
 

@@ -65,8 +65,7 @@ record MessageFault(FaultType atRandom, SimulatedNetwork.Fate fate) implements F
             throw new IllegalArgumentException(
                     "the fault " + name() + " needs routes such as n0>n1:vote, not \"" + text + "\"");
         }
-        var route = new Route(
-                text.substring(0, arrow), text.substring(arrow + 1, colon), text.substring(colon + 1));
+        var route = new Route(text.substring(0, arrow), text.substring(arrow + 1, colon), text.substring(colon + 1));
         FaultArguments.checkNodes(name(), List.of(route.src(), route.dest()), nodes);
         return route;
     }

@@ -95,7 +95,13 @@ final class MomentFinder implements SimulatedNetwork.Observer {
             double perSecond = counts.merge(signature, 1, Integer::sum) / (1 + agenda.nowNanos() / NANOS_PER_SECOND);
             // Frequent steps are heartbeats in a cluster with traffic of its own, and the protocol itself in any other.
             double rarity = 1 / (hasOwnTraffic() ? perSecond * perSecond : perSecond);
-            listener.accept(new Moment(node.id(), signature, rarity, isRequested && hasOwnTraffic(), state.hasServed, List.copyOf(state.toPeers)));
+            listener.accept(new Moment(
+                    node.id(),
+                    signature,
+                    rarity,
+                    isRequested && hasOwnTraffic(),
+                    state.hasServed,
+                    List.copyOf(state.toPeers)));
         }
         state.toPeers.clear();
         state.sentNumbers.clear();

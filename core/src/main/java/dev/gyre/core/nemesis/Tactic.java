@@ -104,8 +104,10 @@ enum Tactic {
         return switch (this) {
             case ISOLATE -> partition(PartitionShape.ONE, node, peers);
             case BRIDGE -> partition(PartitionShape.BRIDGE, node, peers);
-            case MUTE, CLOG -> some(peers, random).map(peer -> node + LinkFault.TO + peer).toList();
-            case DEAFEN -> some(peers, random).map(peer -> peer + LinkFault.TO + node).toList();
+            case MUTE, CLOG ->
+                some(peers, random).map(peer -> node + LinkFault.TO + peer).toList();
+            case DEAFEN ->
+                some(peers, random).map(peer -> peer + LinkFault.TO + node).toList();
             case REBOOT, KILL, RESTART, LOSE_WRITES, STALL, PAUSE -> List.of(node);
             case REWIND -> WallClockFault.target(node, random);
             case REBOOT_ALL -> nodes;
@@ -120,7 +122,8 @@ enum Tactic {
     private static List<String> partition(PartitionShape shape, String first, List<String> others) {
         return others.isEmpty()
                 ? List.of()
-                : Stream.concat(Stream.of(shape.label(), first), others.stream()).toList();
+                : Stream.concat(Stream.of(shape.label(), first), others.stream())
+                        .toList();
     }
 
     private static List<String> routes(List<String> senders, List<Letter> sent, RandomGenerator random) {

@@ -136,7 +136,8 @@ public record FaultSelection(List<String> names) {
         var chosen = new ArrayList<>(allowed);
         chosen.removeIf(name -> random.nextDouble() >= guidedShare(name));
         if (chosen.stream().noneMatch(Faults::canBeGuided)) {
-            chosen.add(Draws.oneOf(random, allowed.stream().filter(Faults::canBeGuided).toList()));
+            chosen.add(Draws.oneOf(
+                    random, allowed.stream().filter(Faults::canBeGuided).toList()));
         }
         return chosen;
     }

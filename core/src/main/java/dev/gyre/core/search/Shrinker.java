@@ -104,11 +104,14 @@ public final class Shrinker<S extends Shrinkable<S>> {
     private void reduceTargets(int index) {
         var fault = smallest.faults().get(index);
         if (fault.what().size() > 1 && !fault.fault().equals("partition")) {
-            Reduction.smallest(fault.what(), fewer -> {
-                var faults = new ArrayList<>(smallest.faults());
-                faults.set(index, fault.on(fewer));
-                return !fewer.isEmpty() && keepIfFailing(smallest.withFaults(faults));
-            }, budget::isSpent);
+            Reduction.smallest(
+                    fault.what(),
+                    fewer -> {
+                        var faults = new ArrayList<>(smallest.faults());
+                        faults.set(index, fault.on(fewer));
+                        return !fewer.isEmpty() && keepIfFailing(smallest.withFaults(faults));
+                    },
+                    budget::isSpent);
         }
     }
 }

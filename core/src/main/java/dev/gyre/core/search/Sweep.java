@@ -150,7 +150,8 @@ public final class Sweep<T extends Trial> {
     private String describeProgress() {
         return passed < length.minSeeds
                 ? passed + " of " + length.minSeeds + " seeds passed"
-                : passed + (passed == 1 ? " seed" : " seeds") + " passed in " + TimeUnit.NANOSECONDS.toSeconds(elapsedNanos()) + " s of "
+                : passed + (passed == 1 ? " seed" : " seeds") + " passed in "
+                        + TimeUnit.NANOSECONDS.toSeconds(elapsedNanos()) + " s of "
                         + TimeUnit.NANOSECONDS.toSeconds(length.budgetNanos) + " s";
     }
 

@@ -37,7 +37,17 @@ public record World(
         boolean isGuided) {
     /** Maelstrom's defaults. */
     public static final World FIXED = new World(
-            5, 1, 5, 60, Duration.ofDays(1), Latency.constant(Duration.ZERO), new Keys(10, 16, 4), 10, false, false, false);
+            5,
+            1,
+            5,
+            60,
+            Duration.ofDays(1),
+            Latency.constant(Duration.ZERO),
+            new Keys(10, 16, 4),
+            10,
+            false,
+            false,
+            false);
 
     /** A busy run is shorter, so that it has about this many operations and all seeds take a similar time. */
     private static final double OPERATIONS = 600;

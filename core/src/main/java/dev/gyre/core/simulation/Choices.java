@@ -78,7 +78,7 @@ public final class Choices {
     public Choices without(int from, int to) {
         var shorter = new Choices();
         shorter.seed = seed;
- shorter.streams.addAll(streams);
+        shorter.streams.addAll(streams);
         for (int i = 0; i < size; i++) {
             if (i < from || i >= to) {
                 shorter.add(drawnBy[i], values[i]);

@@ -59,7 +59,8 @@ final class FailureReport {
             Attempt shrunk, ScenarioScript whole, ShrinkBudget budget, Explanation explanation, Reporting reporting) {
         return new FailureReport(shrunk)
                 .verdict()
-                .add("Shrunk from " + whole.describeSize() + " to " + shrunk.script().describeSize()
+                .add("Shrunk from " + whole.describeSize() + " to "
+                        + shrunk.script().describeSize()
                         + (budget.isSpent() ? ", when the shrinkTime or the shrinkRuns were spent:" : ":"))
                 .steps(explanation, reporting, Optional.of(budget));
     }
@@ -105,7 +106,8 @@ final class FailureReport {
     }
 
     private FailureReport verdict() {
-        add("seed " + attempt.seed() + " fails; run(" + attempt.seed() + ", …) replays it").check();
+        add("seed " + attempt.seed() + " fails; run(" + attempt.seed() + ", …) replays it")
+                .check();
         attempt.failure().ifPresent(this::place);
         return add("");
     }

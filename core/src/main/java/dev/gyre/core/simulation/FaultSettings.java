@@ -115,8 +115,11 @@ record FaultSettings(
             return fault;
         }
         var basic = kinds.stream().filter(kind -> kind.faultName().equals(Optional.of(fault)));
-        var extra = Stream.of(ExtraFaultKind.values()).filter(kind -> kind.faultNames().contains(fault));
-        return Stream.concat(basic.map(Enum::name), extra.map(Enum::name)).findFirst().orElse(fault);
+        var extra = Stream.of(ExtraFaultKind.values())
+                .filter(kind -> kind.faultNames().contains(fault));
+        return Stream.concat(basic.map(Enum::name), extra.map(Enum::name))
+                .findFirst()
+                .orElse(fault);
     }
 
     /** Returns the outages that a single node may suffer. */

@@ -37,7 +37,8 @@ final class InvariantChecker {
 
     private <T> void activate(Invariants<T> invariants) {
         for (var rule : invariants.rules()) {
-            active.add(new Active<>(invariants.serviceClass(), rule.name(), rule.newCheck().get()));
+            active.add(new Active<>(
+                    invariants.serviceClass(), rule.name(), rule.newCheck().get()));
         }
     }
 
@@ -84,15 +85,18 @@ final class InvariantChecker {
 
     private static void requireClass(Invariants<?> invariants, String node, Object service) {
         if (!invariants.serviceClass().isInstance(service)) {
-            throw new IllegalArgumentException("the invariants are for " + invariants.serviceClass().getName()
-                    + ", but " + node + " runs " + service.getClass().getName()
-                    + ": pass Invariants.of a type that the service of every node has");
+            throw new IllegalArgumentException(
+                    "the invariants are for " + invariants.serviceClass().getName()
+                            + ", but " + node + " runs " + service.getClass().getName()
+                            + ": pass Invariants.of a type that the service of every node has");
         }
     }
 
     private BrokenInvariant failure(
             String name, SimulatedNode<?, ?> node, InvariantCheck.Breach breach, @Nullable Throwable cause) {
-        var nodes = Stream.concat(Stream.of(node.id()), breach.others().stream()).distinct().toList();
+        var nodes = Stream.concat(Stream.of(node.id()), breach.others().stream())
+                .distinct()
+                .toList();
         var detail = "in a step of " + node.id() + " (" + node.describeStep() + "): " + breach.values();
         return new BrokenInvariant(name, nodes, timeline.nowNanos(), detail, cause);
     }

@@ -84,7 +84,8 @@ public final class Invariants<T> {
      * @hidden
      */
     @Internal
-    public static Function<SimulatedNode<?, ?>, Optional<BrokenInvariant>> checker(Timeline timeline, List<Invariants<?>> given) {
+    public static Function<SimulatedNode<?, ?>, Optional<BrokenInvariant>> checker(
+            Timeline timeline, List<Invariants<?>> given) {
         return new InvariantChecker(timeline, given)::check;
     }
 
@@ -169,7 +170,9 @@ public final class Invariants<T> {
             throw new IllegalArgumentException("each invariant needs a name of its own, but got \"" + name + "\"");
         }
         return new Invariants<>(
-                type, Stream.concat(rules.stream(), Stream.of(new Rule<>(name, newCheck))).toList());
+                type,
+                Stream.concat(rules.stream(), Stream.of(new Rule<>(name, newCheck)))
+                        .toList());
     }
 
     Invariants<T> requireRules() {

@@ -70,7 +70,8 @@ public final class MessageStory {
                     .received(
                             message != null
                                     ? message
-                                    : new Transmission(atNanos, letter.src(), letter.dest(), LetterRecorder.body(letter)));
+                                    : new Transmission(
+                                            atNanos, letter.src(), letter.dest(), LetterRecorder.body(letter)));
         }
     }
 

@@ -42,7 +42,7 @@ public final class RandomStreams {
 
     /** Returns streams with the same values that also append every value drawn to {@code choices}. */
     public RandomStreams recordingTo(Choices choices) {
- choices.seed = originalSeed();
+        choices.seed = originalSeed();
         return new RandomStreams(seed, replayed, choices, rerun);
     }
 

@@ -48,7 +48,8 @@ public final class Reduction {
      * Tries to remove each chunk of the given size. It starts at the end, because elements after the failure are the
      * least likely to matter.
      */
-    private static <T> List<T> withoutPieces(List<T> parts, int piece, Predicate<? super List<T>> fails, BooleanSupplier isSpent) {
+    private static <T> List<T> withoutPieces(
+            List<T> parts, int piece, Predicate<? super List<T>> fails, BooleanSupplier isSpent) {
         var kept = parts;
         for (int end = kept.size(); end > 0 && !isSpent.getAsBoolean(); end -= piece) {
             int from = Math.max(0, end - piece);

@@ -175,7 +175,8 @@ final class RunLog implements SimulatedNetwork.Observer {
         if (nodeFailure.isEmpty()) {
             nodeFailure = Optional.of(new NodeFailure(node, timeline.nowNanos(), failure));
             timeline.recorder()
-                    .ifPresent(recorder -> recorder.node(node).failed(String.valueOf(failure.getMessage()), UserFrames.of(failure)));
+                    .ifPresent(recorder ->
+                            recorder.node(node).failed(String.valueOf(failure.getMessage()), UserFrames.of(failure)));
         }
     }
 

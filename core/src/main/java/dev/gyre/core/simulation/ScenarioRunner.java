@@ -144,10 +144,12 @@ final class ScenarioRunner<M> implements Subject<Attempt> {
             if (rerun.recorder().isPresent()) {
                 return script;
             }
-            long begun = attempt.log().strikeNanos().stream().filter(rerun::shares).count();
+            long begun =
+                    attempt.log().strikeNanos().stream().filter(rerun::shares).count();
             return script.withFaults(script.faults().stream().limit(begun).toList())
                     .withPlan(script.plan().steps().stream()
-                            .filter(step -> rerun.shares(step.at().toNanos()) || FaultKind.of(step.fault()).isEmpty())
+                            .filter(step -> rerun.shares(step.at().toNanos())
+                                    || FaultKind.of(step.fault()).isEmpty())
                             .toList());
         }
 

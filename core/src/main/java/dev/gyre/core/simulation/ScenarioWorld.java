@@ -94,7 +94,14 @@ record ScenarioWorld(
         }
         var faults = FaultSelection.drawGuided(allowed, streams.fork("guided faults"));
         return new ScenarioWorld(
-                script.withPlan(List.of()), false, faults, intervalNanos, latency, encodesMessages, restartsClocks, true);
+                script.withPlan(List.of()),
+                false,
+                faults,
+                intervalNanos,
+                latency,
+                encodesMessages,
+                restartsClocks,
+                true);
     }
 
     /** Enables an extra fault in a third of the runs, whichever others are allowed. */
@@ -115,6 +122,7 @@ record ScenarioWorld(
 
     /** Returns this world with a script that the run follows exactly. */
     ScenarioWorld following(ScenarioScript fixed) {
-        return new ScenarioWorld(fixed, true, nemesis, intervalNanos, latency, encodesMessages, restartsClocks, isGuided);
+        return new ScenarioWorld(
+                fixed, true, nemesis, intervalNanos, latency, encodesMessages, restartsClocks, isGuided);
     }
 }

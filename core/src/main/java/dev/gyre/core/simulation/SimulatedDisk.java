@@ -290,11 +290,13 @@ final class SimulatedDisk {
      */
     <T> Promise<T> work(String name, SimulatedFileContents file, Supplier<Outcome<T>> work, Incarnation incarnation) {
         var promise = new Promise<T>();
-        begin(() -> {}, () -> incarnation.run(() -> {
-            var done = work.get();
-            observer.accept("worked on: " + name);
-            sync(name, file, incarnation).whenDone(synced -> promise.complete(synced.flatMap(durable -> done)));
-        }));
+        begin(
+                () -> {},
+                () -> incarnation.run(() -> {
+                    var done = work.get();
+                    observer.accept("worked on: " + name);
+                    sync(name, file, incarnation).whenDone(synced -> promise.complete(synced.flatMap(durable -> done)));
+                }));
         return promise;
     }
 

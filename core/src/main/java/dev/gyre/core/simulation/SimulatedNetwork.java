@@ -367,7 +367,8 @@ public final class SimulatedNetwork {
      */
     @Internal
     public boolean connects(String src, String dest) {
-        return !cutsByReceiver.getOrDefault(dest, UNCUT).containsKey(src) && (clogged.isEmpty() || !clogged.containsKey(link(src, dest)));
+        return !cutsByReceiver.getOrDefault(dest, UNCUT).containsKey(src)
+                && (clogged.isEmpty() || !clogged.containsKey(link(src, dest)));
     }
 
     /**

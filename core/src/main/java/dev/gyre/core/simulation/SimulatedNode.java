@@ -175,7 +175,8 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
         this.watcher = parts.watcher;
         this.timeline = timeline;
         this.outlet = outlet;
-        this.recorder = timeline.recorder().map(run -> run.node(parts.identity.id)).orElse(null);
+        this.recorder =
+                timeline.recorder().map(run -> run.node(parts.identity.id)).orElse(null);
         this.letters = timeline.letters();
         this.time = new StepTime(timeline, streams, identity.id);
         this.clock = new SkewedClock(time);
@@ -682,7 +683,8 @@ public final class SimulatedNode<M, S> implements SimulatedNetwork.Endpoint {
             this.firstMessageId = 1 + number * IDS_PER_INCARNATION;
             this.loop = new NodeLoop(this, identity.id, identity.nodeIds, identity.arguments);
             this.runDueTimers = loop::runDueTimers;
-            this.deliver = () -> loop.receive(Objects.requireNonNull(lastDelivery).toMessage());
+            this.deliver =
+                    () -> loop.receive(Objects.requireNonNull(lastDelivery).toMessage());
             wake.cancel();
         }
 

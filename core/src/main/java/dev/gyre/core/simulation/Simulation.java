@@ -775,7 +775,8 @@ public final class Simulation<M, S> {
             requireDeterministic(failed.get());
             // A debugger is slow, and must still reach the run whose steps the report has numbered.
             var time = reporting.step() > 0 ? Duration.ofDays(1) : shrinkTime;
-            var budget = new ShrinkBudget(reporting.shrinkRuns().orElse(shrinkRuns), time, PROGRESS_EVERY_NANOS, log::info);
+            var budget =
+                    new ShrinkBudget(reporting.shrinkRuns().orElse(shrinkRuns), time, PROGRESS_EVERY_NANOS, log::info);
             throw subject.explain(failed.get(), shrinks ? Optional.of(budget) : Optional.empty(), reporting);
         }
         if (count == all.size()) {

@@ -65,20 +65,23 @@ public final class StepBudget implements SimulatedNetwork.Observer {
     @Internal
     public record Overrun(String summary, String evidence) {}
 
-/** Returns a description in several lines if the budget is exceeded, and otherwise an empty result. */
-public Optional<String> exceeded() {
-return overrun().map(found -> "livelock: " + found.summary + ". " + found.evidence);
-}
+    /** Returns a description in several lines if the budget is exceeded, and otherwise an empty result. */
+    public Optional<String> exceeded() {
+        return overrun().map(found -> "livelock: " + found.summary + ". " + found.evidence);
+    }
 
-/** Returns the parts of that description. */
-public Optional<Overrun> overrun() {
+    /** Returns the parts of that description. */
+    public Optional<Overrun> overrun() {
         if (timeline.stepsAtInstant() > steps) {
-            return Optional.of(new Overrun("virtual time stands still at " + Wording.time(timeline.nowNanos()) + " after "
-                    + steps + " steps" , culprits()));
+            return Optional.of(new Overrun(
+                    "virtual time stands still at " + Wording.time(timeline.nowNanos()) + " after " + steps + " steps",
+                    culprits()));
         }
         if (timeline.waiting() > steps) {
-            return Optional.of(new Overrun("more than " + steps + " messages and other steps are waiting at "
-                    + Wording.time(timeline.nowNanos()) , culprits()));
+            return Optional.of(new Overrun(
+                    "more than " + steps + " messages and other steps are waiting at "
+                            + Wording.time(timeline.nowNanos()),
+                    culprits()));
         }
         return Optional.empty();
     }

@@ -40,7 +40,8 @@ final class ValueText {
                 case null -> Optional.of("null");
                 case Collection<?> all -> Optional.of(Wording.count(all.size(), "element"));
                 case Map<?, ?> map -> Optional.of(Wording.count(map.size(), "key"));
-                case Object value -> Optional.of(value).filter(ValueText::isSimple).map(ValueText::of);
+                case Object value ->
+                    Optional.of(value).filter(ValueText::isSimple).map(ValueText::of);
             };
         } catch (IllegalAccessException e) {
             throw new IllegalStateException(field + " was made accessible but cannot be read", e);

@@ -59,7 +59,7 @@ class CheckerExamplesTest {
         CheckResult result = Linearizability.check(new RegisterModel<Integer>(), history);
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
         assertThat(result.kind()).hasValue("not-linearizable");
-assertThat(result.details()).containsEntry("operation-type", "Read");
+        assertThat(result.details()).containsEntry("operation-type", "Read");
     }
 
     @Test

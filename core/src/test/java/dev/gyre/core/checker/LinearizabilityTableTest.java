@@ -1,10 +1,10 @@
 package dev.gyre.core.checker;
 
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.checker.DrawnHistory.Meaning;
 import dev.gyre.core.checker.SetOutput.Elements;
+import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,9 +20,10 @@ final class LinearizabilityTableTest {
      * @param blame an operation that the verdict must name, as the model describes it
      * @param state the only state in which the impossible operation was tried, or empty to accept any
      */
-record Case(String title, String drawing, String blame, String state) {
-Case(String title, String drawing, String blame) { this(title, drawing, blame, ""); }
-
+    record Case(String title, String drawing, String blame, String state) {
+        Case(String title, String drawing, String blame) {
+            this(title, drawing, blame, "");
+        }
 
         @Override
         public String toString() {
@@ -40,12 +41,9 @@ Case(String title, String drawing, String blame) { this(title, drawing, blame, "
                         "|w1| |r_|",
                         "read answered absent (process 0, operation 1"),
                 new Case("a value comes from nowhere", "|w1| |r2|", "read answered 2"),
-                new Case(
-                        "a read is stale",
-                        """
+                new Case("a read is stale", """
                         |w1| |w2|
-                                  |r1|""",
-                        "read answered 1 (process 1, operation 2, 0.01 s to 0.013 s)", "2"),
+                                  |r1|""", "read answered 1 (process 1, operation 2, 0.01 s to 0.013 s)", "2"),
                 new Case("a read may miss a write that still runs", """
                         |w1| |w2------|
                                 |r1|""", VALID),
@@ -132,7 +130,8 @@ Case(String title, String drawing, String blame) { this(title, drawing, blame, "
                         """
                         |w3| |c12?
                                    |r2|""",
-                        "cas 1 to 2 (process 0, operation 1, invoked at 0.005 s, outcome unknown)", "3"));
+                        "cas 1 to 2 (process 0, operation 1, invoked at 0.005 s, outcome unknown)",
+                        "3"));
     }
 
     /** +1 adds 1, {12} reads 1 and 2, {} reads that it is empty. */
@@ -186,7 +185,8 @@ Case(String title, String drawing, String blame) { this(title, drawing, blame, "
                         |a7@0-------|
                            |g0=7|""", VALID),
                 new Case("an entry changes", "|a7@0| |g0=8|", "read at 0 answered 8"),
-                new Case("the log ends where an entry is", "|a7@0| |g0=_|", "operation 1,", "a log of 1 that ends in 7"),
+                new Case(
+                        "the log ends where an entry is", "|a7@0| |g0=_|", "operation 1,", "a log of 1 that ends in 7"),
                 new Case("an append without an answer takes an offset", "|a7@0| |a8@9? |a9@2| |g1=8|", VALID),
                 new Case("which of two appends without answers took the offset", """
                         |a7@9?
@@ -201,12 +201,9 @@ Case(String title, String drawing, String blame) { this(title, drawing, blame, "
                 new Case("the lock goes round", """
                         |+0| |r0|           |+0|
                                   |+1| |r1|""", VALID),
-                new Case(
-                        "two holders",
-                        """
+                new Case("two holders", """
                         |+0|
-                              |+1|""",
-                        "acquire by 1 (process 1, operation 1, 0.006 s to 0.009 s)", "held by 0"),
+                              |+1|""", "acquire by 1 (process 1, operation 1, 0.006 s to 0.009 s)", "held by 0"),
                 new Case("an acquire waits for the release", """
                         |+0| |r0-----|
                                |+1|""", VALID),
@@ -258,7 +255,9 @@ Case(String title, String drawing, String blame) { this(title, drawing, blame, "
         var expected = drawn.blame().equals(VALID) ? Validity.VALID : Validity.INVALID;
         assertThat(result.validity()).as(result.sentence()).isEqualTo(expected);
         assertThat(result.sentence()).contains(drawn.blame());
-if (!drawn.state().isEmpty()) { assertThat(result.details()).containsEntry("states", List.of(drawn.state())); }
+        if (!drawn.state().isEmpty()) {
+            assertThat(result.details()).containsEntry("states", List.of(drawn.state()));
+        }
     }
 
     private static Meaning<RegisterModel.Input<Long>, RegisterModel.Output<Long>> register(String text) {

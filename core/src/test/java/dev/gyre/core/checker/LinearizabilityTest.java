@@ -84,8 +84,7 @@ final class LinearizabilityTest {
         }
         history.ok(10, 50, 60, new Read<>(), new Value<>(77L));
         var result = Linearizability.check(REGISTER, history.operations());
-        assertThat(result.sentence())
-                .contains(" 7 more", " 6 more").doesNotContain("write 4");
+        assertThat(result.sentence()).contains(" 7 more", " 6 more").doesNotContain("write 4");
         assertThat(result.details().get("states")).asInstanceOf(LIST).hasSize(11);
     }
 
@@ -113,7 +112,7 @@ final class LinearizabilityTest {
         }
         var tight = Linearizability.check(new SetModel(), history.operations(), new SearchBudget(1_000, 200_000));
         assertThat(tight.kind()).hasValue("budget-exceeded");
-assertThat(tight.sentence()).contains("200000 bytes");
+        assertThat(tight.sentence()).contains("200000 bytes");
         var ample = Linearizability.check(new SetModel(), history.operations(), new SearchBudget(1_000, 600_000));
         assertThat(ample.validity()).isEqualTo(Validity.VALID);
     }

@@ -83,12 +83,16 @@ final class ObservedErrorsTest {
         assertThat(result.sentence())
                 .contains(ErrorCode.KEY_DOES_NOT_EXIST.toString())
                 .endsWith("Maelstrom ignores failed operations, and would accept the remaining ones.");
-        assertThat(result.details()).containsEntry("operation-index", 1).containsEntry("operation-type", "Read").containsEntry("operation-error", 20).containsEntry("ok-count", 1).containsEntry("checked-error-count", 1);
+        assertThat(result.details())
+                .containsEntry("operation-index", 1)
+                .containsEntry("operation-type", "Read")
+                .containsEntry("operation-error", 20)
+                .containsEntry("ok-count", 1)
+                .containsEntry("checked-error-count", 1);
 
         history.ok(1, 40, 50, new Read<>(), new RegisterModel.Value<>(2));
         var both = Linearizability.check(RegisterModel.checkingErrors(), history.operations());
-assertThat(both.details()).containsEntry("operation-index", 2).doesNotContainKey("operation-error");
-assertThat(both.sentence())
-                .doesNotContain("Maelstrom");
+        assertThat(both.details()).containsEntry("operation-index", 2).doesNotContainKey("operation-error");
+        assertThat(both.sentence()).doesNotContain("Maelstrom");
     }
 }

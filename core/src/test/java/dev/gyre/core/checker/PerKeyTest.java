@@ -41,7 +41,7 @@ final class PerKeyTest {
         var result = check(history);
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
         assertThat(result.kind()).hasValue("not-linearizable");
-assertThat(result.sentence()).contains("(process 4, operation 2, 0.004 s to 0.005 s)");
+        assertThat(result.sentence()).contains("(process 4, operation 2, 0.004 s to 0.005 s)");
         assertThat(result.details()).containsEntry("failures", List.of("b"));
         assertThat(result.details().get("results"))
                 .asInstanceOf(map(String.class, Object.class))
@@ -77,7 +77,7 @@ assertThat(result.sentence()).contains("(process 4, operation 2, 0.004 s to 0.00
         var broken = check(LinearizabilityScale.withBrokenRead(history));
         assertThat(broken.validity()).isEqualTo(Validity.INVALID);
         assertThat(broken.details()).containsEntry("failures", List.of("9"));
-assertThat(broken.sentence()).contains(" 99 ");
+        assertThat(broken.sentence()).contains(" 99 ");
     }
 
     /** Keys 0, 1, … with given verdicts. */

@@ -204,7 +204,8 @@ final class SetFullCheckerTest {
         var result = check(history().failed(0, 0, 10, new Add(1)).ok(0, 20, 30, READ, Elements.of(1)));
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
         assertThat(result.kind()).hasValue("failed-add");
-assertThat(result.sentence()).contains("returned element 1, whose add failed (process 0, operation 0, 0 s to 0.01 s).");
+        assertThat(result.sentence())
+                .contains("returned element 1, whose add failed (process 0, operation 0, 0 s to 0.01 s).");
     }
 
     @Test
@@ -215,7 +216,7 @@ assertThat(result.sentence()).contains("returned element 1, whose add failed (pr
                 .ok(0, 21, 30, READ, Elements.of(1)));
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
         assertThat(result.kind()).hasValue("premature-element");
-assertThat(result.sentence()).contains("returned element 1, before its add began (process 0, operation 1");
+        assertThat(result.sentence()).contains("returned element 1, before its add began (process 0, operation 1");
     }
 
     @Test
@@ -273,7 +274,8 @@ assertThat(result.sentence()).contains("returned element 1, before its add began
         var result = checkWithFinalReads(history);
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
         assertThat(result.kind()).hasValue("incomplete-final-read");
-assertThat(result.sentence()).startsWith("A final read (process 1, operation 2, 1 s to 1.01 s) lacks 1 element: [1]. Element 1 was"
+        assertThat(result.sentence())
+                .startsWith("A final read (process 1, operation 2, 1 s to 1.01 s) lacks 1 element: [1]. Element 1 was"
                         + " acknowledged (process 0, operation 0, 0 s to 0.01 s). Maelstrom would accept this history");
         assertThat(result.details())
                 .containsEntry(
@@ -286,8 +288,8 @@ assertThat(result.sentence()).startsWith("A final read (process 1, operation 2, 
         var result =
                 checkWithFinalReads(history().ok(0, 0, 10, new Add(1), ADDED).ok(1, 1000, 1010, READ, Elements.of()));
         assertThat(result.kind()).hasValue("lost-element");
-assertThat(result.details()).containsEntry("lost", List.of(1L));
-assertThat(result.sentence()).doesNotContain("Maelstrom");
+        assertThat(result.details()).containsEntry("lost", List.of(1L));
+        assertThat(result.sentence()).doesNotContain("Maelstrom");
     }
 
     @Test

@@ -29,7 +29,8 @@ final class UniqueIdsCheckerTest {
         var result = check("\"a\"", "\"b\"", "\"a\"");
         assertThat(result.validity()).isEqualTo(Validity.INVALID);
         assertThat(result.kind()).hasValue("duplicate-id");
-assertThat(result.sentence()).isEqualTo("Id \"a\" was returned twice: (process 0, operation 0, 0 s to 0.001 s) and"
+        assertThat(result.sentence())
+                .isEqualTo("Id \"a\" was returned twice: (process 0, operation 0, 0 s to 0.001 s) and"
                         + " (process 2, operation 2, 0.002 s to 0.003 s).");
     }
 
@@ -43,7 +44,9 @@ assertThat(result.sentence()).isEqualTo("Id \"a\" was returned twice: (process 0
 
     @Test
     void soonestRepetitionIsNamed() {
-        assertThat(check("1", "2", "2", "1").sentence()).contains(" 2 ", "operation 1,", "operation 2,").doesNotContain("operation 3,");
+        assertThat(check("1", "2", "2", "1").sentence())
+                .contains(" 2 ", "operation 1,", "operation 2,")
+                .doesNotContain("operation 3,");
     }
 
     @Test

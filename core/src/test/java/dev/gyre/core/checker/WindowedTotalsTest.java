@@ -54,8 +54,8 @@ final class WindowedTotalsTest {
         read(false, Map.of(1000L, 7L));
         read(true, Map.of(1000L, 7L, 3000L, 5L));
         assertThat(check().validity()).isEqualTo(Validity.VALID);
-assertThat(check().details()).containsEntry("key-count", 2);
-assertThat(check().sentence()).contains(" 6 ");
+        assertThat(check().details()).containsEntry("key-count", 2);
+        assertThat(check().sentence()).contains(" 6 ");
     }
 
     @Test

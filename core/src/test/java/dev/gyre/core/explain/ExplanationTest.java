@@ -37,7 +37,8 @@ class ExplanationTest {
 
     @Test
     void textOfAServiceCannotControlTheTerminal() {
-        var lines = ConsoleReport.lines(ScriptedRun.staleRead(3, 10, "a\033[2J\nb").explain());
+        var lines =
+                ConsoleReport.lines(ScriptedRun.staleRead(3, 10, "a\033[2J\nb").explain());
 
         assertThat(String.join("", lines)).contains("a [2J b").doesNotContain("\033", "\n");
     }
@@ -232,6 +233,9 @@ class ExplanationTest {
         });
         run.read("n1", 9);
 
-        assertThat(run.explain().picks).filteredOn(pick -> pick.why().endsWith("#6")).map(Ranking.Pick::step).containsExactly(early);
+        assertThat(run.explain().picks)
+                .filteredOn(pick -> pick.why().endsWith("#6"))
+                .map(Ranking.Pick::step)
+                .containsExactly(early);
     }
 }

@@ -23,7 +23,9 @@ class SnapshotTest {
         final List<Entry> log = new ArrayList<>();
         final Set<String> votes = new TreeSet<>();
         final Runnable callback = () -> {};
+
         @Nullable Object other;
+
         long term;
     }
 
@@ -92,7 +94,9 @@ class SnapshotTest {
         node.term++;
 
         assertThat(before.size()).isBetween(Snapshot.VALUES_MAX / 2, Snapshot.VALUES_MAX);
-        assertThat(snapshot().changesSince(before)).extracting(Change::path).containsExactly("log", "term", "log[last]");
+        assertThat(snapshot().changesSince(before))
+                .extracting(Change::path)
+                .containsExactly("log", "term", "log[last]");
     }
 
     @Test

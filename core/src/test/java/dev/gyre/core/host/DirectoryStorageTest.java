@@ -47,7 +47,8 @@ class DirectoryStorageTest {
 
     @Test
     void handlesOfOneFileSeeEachOthersWritesEvenAfterARename() {
-        try (var storage = open(); var first = storage.open("a")) {
+        try (var storage = open();
+                var first = storage.open("a")) {
             storage.rename("a", "b");
             try (var second = storage.open("b")) {
                 first.append(ByteBuffer.wrap(new byte[] {1}));
@@ -253,7 +254,8 @@ class DirectoryStorageTest {
 
     @Test
     void failedRepairRefusesTheStartAndFreesTheFolder() throws IOException {
-        var obstacle = Files.createDirectories(folder.resolve("n1").resolve(FailedSyncMark.NAME).resolve("inner"));
+        var obstacle = Files.createDirectories(
+                folder.resolve("n1").resolve(FailedSyncMark.NAME).resolve("inner"));
         assertThatThrownBy(this::open).isInstanceOf(StorageException.class);
         Files.delete(obstacle);
         open().close();

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 class ServiceInspectionTest {
     @Test
     void reportsExactlyTheCallsOnTheThreadOfTheNodeWithTheirLines() throws IOException {
-        var lines = Files.readAllLines(Checkout.root().resolve("core/src/test/java/com/example/inspected/Careless.java"));
+        var lines =
+                Files.readAllLines(Checkout.root().resolve("core/src/test/java/com/example/inspected/Careless.java"));
         var expected = IntStream.range(0, lines.size())
                 .filter(i -> lines.get(i).contains("; // "))
                 .mapToObj(i -> "Careless.java:" + (i + 1) + ": " + lines.get(i).replaceFirst(".*// ", ""))
@@ -56,7 +57,8 @@ class ServiceInspectionTest {
     @Test
     void readsLargeClassesOfTheJdk() throws IOException {
         for (var type : List.of(String.class, Pattern.class, BigDecimal.class, Arrays.class)) {
-            assertThat(ClassFileReader.read(bytesOf(type)).methods().values().stream().flatMap(List::stream))
+            assertThat(ClassFileReader.read(bytesOf(type)).methods().values().stream()
+                            .flatMap(List::stream))
                     .hasSizeGreaterThan(100)
                     .allMatch(use -> use.target().owner().matches("(java/|jdk/|sun/|\\[).*"));
         }
@@ -77,7 +79,9 @@ class ServiceInspectionTest {
 
             @Override
             public InputStream getResourceAsStream(String name) {
-                return name.endsWith("/Careless.class") ? new ByteArrayInputStream(shown) : super.getResourceAsStream(name);
+                return name.endsWith("/Careless.class")
+                        ? new ByteArrayInputStream(shown)
+                        : super.getResourceAsStream(name);
             }
         };
         loader.clearAssertionStatus();

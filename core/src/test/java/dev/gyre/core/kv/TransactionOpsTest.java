@@ -52,11 +52,12 @@ class TransactionOpsTest {
     }
 
     private void assertReply(String type, String request, String expected) throws Exception {
-        Msg reply =
-                switch (read(type, request)) {
-                    case Msg.Lists(var ops) -> new Msg.Lists(ops.stream().map(this::apply).toList());
-                    case Msg.Registers(var ops) -> new Msg.Registers(ops.stream().map(this::apply).toList());
-                };
+        Msg reply = switch (read(type, request)) {
+            case Msg.Lists(var ops) ->
+                new Msg.Lists(ops.stream().map(this::apply).toList());
+            case Msg.Registers(var ops) ->
+                new Msg.Registers(ops.stream().map(this::apply).toList());
+        };
         assertThat(Json.MAPPER.writeValueAsString(reply).replace('"', '\'')).contains(expected);
         assertThat(read(type, expected)).isEqualTo(reply);
     }

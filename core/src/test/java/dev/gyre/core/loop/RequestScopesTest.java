@@ -128,10 +128,12 @@ class RequestScopesTest {
 
     @Test
     void bugCompletesTheChainAndIsReportedOnce() throws MalformedLine {
-        request("c1", () -> shared.map(n -> raise(bug)).whenDone(outcome -> {
-            seen.add(outcome);
-            outcome.orThrow();
-        }));
+        request(
+                "c1",
+                () -> shared.map(n -> raise(bug)).whenDone(outcome -> {
+                    seen.add(outcome);
+                    outcome.orThrow();
+                }));
         loop.perform(() -> shared.complete(OK));
         assertThat(seen).singleElement().isInstanceOf(Outcome.Unknown.class);
         assertThat(errors()).containsExactly("c1 13");

@@ -10,7 +10,8 @@ class SweepProgressTest {
     @Test
     void noProgressIsReportedAfterTheLastSeed() {
         var lines = new ArrayList<String>();
-        var sweep = new Sweep<Trial>((seed, purpose) -> mock(Trial.class), index -> index, new Sweep.Length(2, 2, 0), 0);
+        var sweep =
+                new Sweep<Trial>((seed, purpose) -> mock(Trial.class), index -> index, new Sweep.Length(2, 2, 0), 0);
         sweep.reportProgress(0, lines::add);
 
         assertThat(sweep.run(seed -> {})).isEmpty();

@@ -94,7 +94,8 @@ class ExplainedFailureTest {
     @Test
     void sweepWithPagesShowsTheUnsyncedWriteAndWhatTheRestartForgot() {
         var failure = assertThrows(
-                SimulationFailure.class, () -> simulation.pages(folder).sweep(1, 100, ExplainedFailureTest::addThenRead));
+                SimulationFailure.class,
+                () -> simulation.pages(folder).sweep(1, 100, ExplainedFailureTest::addThenRead));
 
         var page = folder.resolve("seed-" + failure.seed() + ".html");
         assertThat(failure.getMessage())
@@ -104,7 +105,9 @@ class ExplainedFailureTest {
                         "fault: Crash[node=n0], until 0.300 s",
                         "forgets: total: 1 → 0",
                         page.toUri().toString());
-        assertThat(page).content().contains("sets a timer of 1.000 s", "timer \\\"flush\\\"", "sync of counts completes");
+        assertThat(page)
+                .content()
+                .contains("sets a timer of 1.000 s", "timer \\\"flush\\\"", "sync of counts completes");
     }
 
     @Test
@@ -168,7 +171,8 @@ class ExplainedFailureTest {
         story.failed(5, "n1", "exited");
 
         assertThat(String.join("\n", story.lines(List.of("n0", "n1"), 0)))
-                .containsSubsequence("partition", "n0: add from c1", "adding", "total {total: 1} to n1 (lost)", "exited");
+                .containsSubsequence(
+                        "partition", "n0: add from c1", "adding", "total {total: 1} to n1 (lost)", "exited");
     }
 
     @Test
@@ -181,7 +185,9 @@ class ExplainedFailureTest {
             run.check(() -> assertThat(reply.outcome().orThrow()).isNotNull());
         });
 
-        assertThat(assertThrows(SimulationFailure.class, () -> refusing.nodes(1).chaos(SECOND).test(read)))
+        assertThat(assertThrows(
+                        SimulationFailure.class,
+                        () -> refusing.nodes(1).chaos(SECOND).test(read)))
                 .hasMessageContainingAll("(ExplainedFailureTest.java:", "to c1  at ExplainedFailureTest.java:");
         assertThat(new RpcError(ErrorCode.ABORT, "no").getStackTrace()).isEmpty();
     }

@@ -67,7 +67,8 @@ class GuidedSearchTest {
 
     private List<Long> guidedSeeds(int max) {
         return LongStream.rangeClosed(1, 200)
-                .filter(seed -> ScenarioWorld.draw(cluster, new RandomStreams(seed)).isGuided())
+                .filter(seed ->
+                        ScenarioWorld.draw(cluster, new RandomStreams(seed)).isGuided())
                 .limit(max)
                 .boxed()
                 .toList();
@@ -96,7 +97,9 @@ class GuidedSearchTest {
         int restartedPivots = 0;
         for (long seed : guidedSeeds(10)) {
             var faults = faultsOf(seed);
-            var cuts = faults.stream().filter(fault -> fault.what().contains("minority")).toList();
+            var cuts = faults.stream()
+                    .filter(fault -> fault.what().contains("minority"))
+                    .toList();
             for (int i = 1; i < cuts.size(); i++) {
                 var before = cuts.get(i - 1);
                 var after = cuts.get(i);
@@ -118,10 +121,12 @@ class GuidedSearchTest {
     @Test
     void everyGuidedRunHasFaultsAndOnlyAllowedOnes() {
         cluster.nemesis("loss", "pause");
-        assertThat(guidedSeeds(10)).hasSize(10).allSatisfy(seed -> assertThat(faultsOf(seed))
-                .extracting(ScheduledFault::fault)
-                .isNotEmpty()
-                .isSubsetOf("loss", "pause"));
+        assertThat(guidedSeeds(10))
+                .hasSize(10)
+                .allSatisfy(seed -> assertThat(faultsOf(seed))
+                        .extracting(ScheduledFault::fault)
+                        .isNotEmpty()
+                        .isSubsetOf("loss", "pause"));
     }
 
     @Test
@@ -171,7 +176,8 @@ class GuidedSearchTest {
     }
 
     private Attempt follow(String fault, String route) {
-        var script = ScenarioWorld.draw(cluster.nemesis(fault), new RandomStreams(1)).script();
+        var script =
+                ScenarioWorld.draw(cluster.nemesis(fault), new RandomStreams(1)).script();
         var strike = new ScheduledFault(fault, List.of(route), 0, 3_000 * MILLISECOND);
         return run(1, Optional.of(script.withFaults(List.of(strike))));
     }

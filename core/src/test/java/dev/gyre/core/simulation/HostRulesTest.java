@@ -27,17 +27,23 @@ class HostRulesTest {
         });
         nodes.runMillis(1000);
         assertThat(nodes.departures).hasSize(2);
-        assertThat(nodes.failures).map(failure -> UserFrames.of(failure).getFirst().getMethodName()).containsExactly("send", "send");
+        assertThat(nodes.failures)
+                .map(failure -> UserFrames.of(failure).getFirst().getMethodName())
+                .containsExactly("send", "send");
     }
 
     @Test
     void backgroundWorkMayNotSyncOrCloseItsFile() {
         nodes.step(node, it -> {
             it.context.storage().open("a").background(StorageFile::sync).whenDone(it.log::add);
-            it.context.storage().open("b").background(file -> {
-                file.close();
-                return true;
-            }).whenDone(it.log::add);
+            it.context
+                    .storage()
+                    .open("b")
+                    .background(file -> {
+                        file.close();
+                        return true;
+                    })
+                    .whenDone(it.log::add);
         });
         nodes.runMillis(1000);
         assertThat(ScriptedNodes.service(node).log).hasSize(2).hasOnlyElementsOfType(Outcome.Unknown.class);

@@ -1,8 +1,8 @@
 package dev.gyre.core.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.core.Event;
 import dev.gyre.core.Network;
@@ -113,7 +113,9 @@ class InvariantsTest {
 
     @Test
     void jointConditionSeesPausedNodesButNotCrashedOnes() {
-        var nodes = new ScriptedNodes(NONE.together("one token", all -> all.values().stream().mapToLong(it -> it.term).sum() <= 1));
+        var nodes = new ScriptedNodes(NONE.together(
+                "one token",
+                all -> all.values().stream().mapToLong(it -> it.term).sum() <= 1));
         var crashed = nodes.start("n0");
         nodes.step(crashed, it -> it.term = 1);
         crashed.crash();
@@ -129,7 +131,9 @@ class InvariantsTest {
         var nodes = new ScriptedNodes(NONE.always("first", it -> it.log.get(0).equals("a")));
         nodes.start("n0");
         assertThat(failureOf(nodes)).hasCauseInstanceOf(IndexOutOfBoundsException.class);
-        assertThat(UserFrames.of(failureOf(nodes))).map(StackTraceElement::getFileName).containsExactly("InvariantsTest.java");
+        assertThat(UserFrames.of(failureOf(nodes)))
+                .map(StackTraceElement::getFileName)
+                .containsExactly("InvariantsTest.java");
     }
 
     static class Declaring {
@@ -155,10 +159,18 @@ class InvariantsTest {
     @Test
     void mistakesAreRefused() {
         var simulation = Simulation.<RaftNode.Vote, Void>of(RaftNode.Vote.class, node -> (event, network) -> {});
-        assertThatIllegalArgumentException().isThrownBy(() -> simulation.invariants(NONE)).withMessageContaining("Puppet");
-        assertThatIllegalArgumentException().isThrownBy(() -> Invariants.declaredBy(NotStatic.class)).withMessageContaining("NotStatic");
-        assertThatIllegalArgumentException().isThrownBy(() -> NONE.always("twice", it -> true).always("twice", it -> true)).withMessageContaining("twice");
-        assertThatIllegalArgumentException().isThrownBy(() -> new ScriptedNodes(Invariants.of(String.class)).start("n0")).withMessageContainingAll("String", "Puppet");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> simulation.invariants(NONE))
+                .withMessageContaining("Puppet");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Invariants.declaredBy(NotStatic.class))
+                .withMessageContaining("NotStatic");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> NONE.always("twice", it -> true).always("twice", it -> true))
+                .withMessageContaining("twice");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> new ScriptedNodes(Invariants.of(String.class)).start("n0"))
+                .withMessageContainingAll("String", "Puppet");
     }
 
     /** The node of the example in the Javadoc. Each one considers itself the leader of the first term. */
@@ -191,8 +203,11 @@ class InvariantsTest {
 
     @Test
     void twoLeadersOfOneTermFailARunWithoutAnyClient() {
-        assertThatThrownBy(() -> Simulation.of(RaftNode.Vote.class, RaftNode::new).run(1, run -> {}))
+        assertThatThrownBy(
+                        () -> Simulation.of(RaftNode.Vote.class, RaftNode::new).run(1, run -> {}))
                 .cause()
-                .isInstanceOfSatisfying(BrokenInvariant.class, broken -> assertThat(broken.invariant()).isEqualTo("leader of each term"));
+                .isInstanceOfSatisfying(
+                        BrokenInvariant.class,
+                        broken -> assertThat(broken.invariant()).isEqualTo("leader of each term"));
     }
 }

@@ -124,7 +124,8 @@ class NamedFaultsTest {
         for (long seed = 1_000; seed < 1_010; seed++) {
             var choices = cluster.record(seed, run -> {}).without(0, 0);
 
-            assertThat(cluster.replay(choices, run -> {}).hash()).isEqualTo(cluster.run(seed, run -> {}).hash());
+            assertThat(cluster.replay(choices, run -> {}).hash())
+                    .isEqualTo(cluster.run(seed, run -> {}).hash());
         }
     }
 

@@ -31,33 +31,37 @@ class NodeFaultsTest {
     void writesOfAKilledProcessAreReadableUntilAPowerLoss() {
         assertThat(termsAfter(SimulatedNode::killProcess)).containsOnly(1L);
         assertThat(termsAfter(node -> {
-            node.killProcess();
-            node.crash();
-        })).containsOnly(0L, 1L);
+                    node.killProcess();
+                    node.crash();
+                }))
+                .containsOnly(0L, 1L);
     }
 
     @Test
     void successorCanMakeThemDurable() {
         assertThat(termsAfter(node -> {
-            node.killProcess();
-            node.start();
-            nodes.step(node, Puppet::sync);
-            nodes.runMillis(100);
-            node.crash();
-        })).containsOnly(1L);
+                    node.killProcess();
+                    node.start();
+                    nodes.step(node, Puppet::sync);
+                    nodes.runMillis(100);
+                    node.crash();
+                }))
+                .containsOnly(1L);
     }
 
     @Test
     void dataThatASuccessorReadsAfterAFailedSyncIsDurable() {
         assertThat(termsAfter(node -> {
-            node.failSyncs(true);
-            nodes.step(node, it -> it.context.storage().open("term").sync().whenDone(outcome -> {}));
-            nodes.runMillis(100);
-            node.killProcess();
-            node.mendDisk();
-            node.start();
-            node.crash();
-        })).containsOnly(1L);
+                    node.failSyncs(true);
+                    nodes.step(
+                            node, it -> it.context.storage().open("term").sync().whenDone(outcome -> {}));
+                    nodes.runMillis(100);
+                    node.killProcess();
+                    node.mendDisk();
+                    node.start();
+                    node.crash();
+                }))
+                .containsOnly(1L);
     }
 
     @Test
@@ -79,9 +83,10 @@ class NodeFaultsTest {
         });
         assertThat(termsAfter(stop)).containsOnly(0L, 1L);
         assertThat(termsAfter(node -> {
-            node.keepCacheWhenStopped();
-            stop.accept(node);
-        })).containsOnly(1L);
+                    node.keepCacheWhenStopped();
+                    stop.accept(node);
+                }))
+                .containsOnly(1L);
     }
 
     @Test

@@ -78,7 +78,8 @@ class ReplicaComparisonTest {
     @Test
     void verifyFindsARandomStateOfASingleReplica() {
         assertThatThrownBy(() -> withRandomStates().nodes(1).verify(1, run -> {}))
-                .isInstanceOf(SimulationFailure.class).hasMessageContaining( "n0 has at index 1");
+                .isInstanceOf(SimulationFailure.class)
+                .hasMessageContaining("n0 has at index 1");
     }
 
     @Test
@@ -93,6 +94,7 @@ class ReplicaComparisonTest {
         assertThatThrownBy(() -> simulation.verify(1, run -> {
                     var unused = run.client().call("n0", new Text("id?"), Duration.ofSeconds(1));
                 }))
-                .isInstanceOf(SimulationFailure.class).hasMessageContaining( "n0 -> c1 text re #1 carries");
+                .isInstanceOf(SimulationFailure.class)
+                .hasMessageContaining("n0 -> c1 text re #1 carries");
     }
 }

@@ -28,7 +28,9 @@ final class ScriptedNodes implements SimulatedNode.Watcher {
 
         Puppet(NodeContext<Cue, String> context) {
             this.context = context;
-            term = context.storage().list().isEmpty() ? 0 : context.storage().open("term").size();
+            term = context.storage().list().isEmpty()
+                    ? 0
+                    : context.storage().open("term").size();
         }
 
         void writeNextTerm() {

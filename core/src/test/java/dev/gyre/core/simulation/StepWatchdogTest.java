@@ -27,7 +27,8 @@ class StepWatchdogTest {
             assertThat(Collections.frequency(ticks, "n1")).isEqualTo(3);
         }
         assertThat(nodes.failures).hasExactlyElementsOfTypes(EndlessStep.class, EndlessStep.class);
-        assertThat(UserFrames.of(nodes.failures.getFirst()).getFirst().getFileName()).isEqualTo("StepWatchdogTest.java");
+        assertThat(UserFrames.of(nodes.failures.getFirst()).getFirst().getFileName())
+                .isEqualTo("StepWatchdogTest.java");
     }
 
     @Test

@@ -42,9 +42,24 @@ record Challenge(String id, String title, String node, NodeTemplate template, Li
                     NodeTemplate.BROADCAST,
                     runs("-w broadcast --node-count 1 --time-limit 20 --rate 10")),
             new Challenge("3b", "broadcast on five nodes", "broadcast", NodeTemplate.BROADCAST, runs(BROADCAST_5)),
-            new Challenge("3c", "broadcast under partitions", "broadcast", NodeTemplate.BROADCAST, runs(BROADCAST_5 + PARTITION)),
-            new Challenge("3d", "broadcast with few messages and low latency", "broadcast", NodeTemplate.STAR_BROADCAST, efficient(30, 400, 600)),
-            new Challenge("3e", "broadcast with fewer messages", "broadcast", NodeTemplate.STAR_BROADCAST, efficient(20, 1_000, 2_000)),
+            new Challenge(
+                    "3c",
+                    "broadcast under partitions",
+                    "broadcast",
+                    NodeTemplate.BROADCAST,
+                    runs(BROADCAST_5 + PARTITION)),
+            new Challenge(
+                    "3d",
+                    "broadcast with few messages and low latency",
+                    "broadcast",
+                    NodeTemplate.STAR_BROADCAST,
+                    efficient(30, 400, 600)),
+            new Challenge(
+                    "3e",
+                    "broadcast with fewer messages",
+                    "broadcast",
+                    NodeTemplate.STAR_BROADCAST,
+                    efficient(20, 1_000, 2_000)),
             new Challenge(
                     "4",
                     "grow-only counter on seq-kv",

@@ -102,7 +102,9 @@ final class ChallengeCommand extends Subcommand {
     }
 
     private List<String> nodeFlags(Challenge challenge) {
-        return service.isGiven() ? service.arguments() : List.of("--bin", binary(challenge).toString());
+        return service.isGiven()
+                ? service.arguments()
+                : List.of("--bin", binary(challenge).toString());
     }
 
     private Path binary(Challenge challenge) {

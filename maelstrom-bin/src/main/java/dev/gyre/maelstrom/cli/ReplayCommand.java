@@ -79,7 +79,8 @@ final class ReplayCommand extends Subcommand {
         return switch (arguments.command()) {
             case "simulate" -> {
                 var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
-                var report = ReplayFlagsCodec.parse(simulate, arguments, folder).replay(logs, folder, stopAt == null ? 0 : stopAt);
+                var report = ReplayFlagsCodec.parse(simulate, arguments, folder)
+                        .replay(logs, folder, stopAt == null ? 0 : stopAt);
                 if (arguments.edition() == Edition.RELEASE_0_2) {
                     console.print(
                             "Release 0.2 stored this run. It is repeated with the same load and faults, but lin-kv"

@@ -154,7 +154,11 @@ final class SimulateCommand extends Subcommand {
         FlagParsers.atLeastOne("--step-budget", stepBudget);
         var nodes = ProgramToSimulate.of(flags, service, nodeArguments);
         return new ProgramToSimulate(
-                nodes.name(), nodes.program().withStepBudget(stepBudget).withInvariants(service.invariants(invariants)).reportingWarnings(warnings::add));
+                nodes.name(),
+                nodes.program()
+                        .withStepBudget(stepBudget)
+                        .withInvariants(service.invariants(invariants))
+                        .reportingWarnings(warnings::add));
     }
 
     /** Makes this command interpret its flags as the release did that has stored a run. */
@@ -235,7 +239,8 @@ final class SimulateCommand extends Subcommand {
         var runner = new TestRunner(store, console);
         var folder = runner.newFolder(settings);
         var verdict = seed.trial().results().sentences().getFirst();
-        console.note("seed " + seed.number() + " fails: " + verdict.lines().findFirst().orElse(""));
+        console.note("seed " + seed.number() + " fails: "
+                + verdict.lines().findFirst().orElse(""));
         console.note("storing it in " + folder.path());
         var report = runner.simulate(settings, arguments(settings), nodes.program(), Optional.empty(), folder);
         boolean isSame = report.results().map().equals(seed.trial().results().map());
@@ -244,7 +249,9 @@ final class SimulateCommand extends Subcommand {
             console.progress("shrinking the failure of seed " + seed.number());
             shrunk = shrink(report.folder().path(), settings, nodes, Optional.empty(), shrinking);
         }
-        shrunk.map(it -> FailedRun.briefly(it.run(), it.results())).orElse(seed.trial().results().sentences()).forEach(console::print);
+        shrunk.map(it -> FailedRun.briefly(it.run(), it.results()))
+                .orElse(seed.trial().results().sentences())
+                .forEach(console::print);
         console.print("");
         console.print("Seed " + seed.number() + " failed"
                 + (before == 0 ? "" : "; the " + Phrases.count(before, "seed") + " before it passed") + ". See "
@@ -313,7 +320,8 @@ final class SimulateCommand extends Subcommand {
         if (shrunk.isEmpty()) {
             return Optional.empty();
         }
-        console.progress("storing the shrunk run: " + shrunk.get().after().script().describeSize());
+        console.progress(
+                "storing the shrunk run: " + shrunk.get().after().script().describeSize());
         var inner = new StoreFolder(Files.createDirectories(folder.resolve(RunReport.SHRUNK)));
         Files.createDirectories(inner.resolve(StoreFolder.LOGS));
         var smallest = Optional.of(shrunk.get().after().script());
@@ -364,7 +372,8 @@ final class SimulateCommand extends Subcommand {
         var nodes = load();
         try {
             var settings = settings(nodes, seed).with(logging);
-            return new TestRunner(store, console).withPage(record(settings, nodes, script), settings, subject(settings, nodes), script, stopAt);
+            return new TestRunner(store, console)
+                    .withPage(record(settings, nodes, script), settings, subject(settings, nodes), script, stopAt);
         } catch (IllegalArgumentException e) {
             if (script.isEmpty()) {
                 throw e;

@@ -56,7 +56,12 @@ record TestRunner(Path store, Console console) {
      *
      * @param steps the lines that show the steps to the failure and name its page, once it has been explained
      */
-    record Report(RunResult<?, ?> run, Results results, StoreFolder folder, Optional<FailureView> failure, List<String> steps) {
+    record Report(
+            RunResult<?, ?> run,
+            Results results,
+            StoreFolder folder,
+            Optional<FailureView> failure,
+            List<String> steps) {
         Report with(List<String> lines) {
             return new Report(run, results, folder, failure, lines);
         }
@@ -76,8 +81,10 @@ record TestRunner(Path store, Console console) {
         var folder = newFolder(settings);
         var workload = Workloads.create(settings.workload(), settings.options()).orElseThrow();
         try (var files = open(folder, settings, arguments)) {
-            var run = execute(settings, placement, workload, folder, new Observer(console, files, settings.logging(), true));
-            return withPage(write(files, folder, settings, run, Results.of(run, settings.availability()), false), settings);
+            var run = execute(
+                    settings, placement, workload, folder, new Observer(console, files, settings.logging(), true));
+            return withPage(
+                    write(files, folder, settings, run, Results.of(run, settings.availability()), false), settings);
         }
     }
 
@@ -182,9 +189,14 @@ record TestRunner(Path store, Console console) {
             requireStop(recorder);
             return report.with(List.of(recorder.describeStop()));
         }
-        var explanation = Reporting.ofProperties().withPages(report.folder.path()).withStep(step).explain(run, reached -> console.progress("recording step " + reached));
+        var explanation = Reporting.ofProperties()
+                .withPages(report.folder.path())
+                .withStep(step)
+                .explain(run, reached -> console.progress("recording step " + reached));
         explanation.map(Explanation::recorder).ifPresent(TestRunner::requireStop);
-        return explanation.isPresent() ? publish(report, settings, explanation.get(), true) : withPage(report, settings);
+        return explanation.isPresent()
+                ? publish(report, settings, explanation.get(), true)
+                : withPage(report, settings);
     }
 
     private static void requireStop(Recorder recorder) {
@@ -194,7 +206,8 @@ record TestRunner(Path store, Console console) {
     }
 
     private static Report publish(Report report, TestSettings settings, Explanation explanation, boolean canStop) {
-        var replay = "maelstrom replay " + ReplayCommand.quoted(report.folder.path().toAbsolutePath());
+        var replay =
+                "maelstrom replay " + ReplayCommand.quoted(report.folder.path().toAbsolutePath());
         var page = new FailurePage(
                 settings.workload() + ", seed " + settings.plan().random().seed(),
                 String.join("\n", FailedRun.briefly(report.run, report.results)),
@@ -218,7 +231,12 @@ record TestRunner(Path store, Console console) {
     }
 
     private static Report write(
-            RunFiles files, StoreFolder folder, TestSettings settings, RunResult<?, ?> run, Results results, boolean isSimulated)
+            RunFiles files,
+            StoreFolder folder,
+            TestSettings settings,
+            RunResult<?, ?> run,
+            Results results,
+            boolean isSimulated)
             throws IOException {
         var failure = files.write(run, results, title(settings), describe(settings), isSimulated);
         files.note(ResultsFormatter.text(results));

@@ -13,8 +13,7 @@ import java.util.Optional;
  * @param folder the absolute path of the run that is explained
  * @param shrinking how much smaller that run is than the page's own, or empty if it is the page's own
  */
-public record FailureView(
-        List<String> sentences, Story story, Path folder, Optional<String> shrinking) {
+public record FailureView(List<String> sentences, Story story, Path folder, Optional<String> shrinking) {
     /** Returns this explanation of a shrunk run, for the page of the original run. */
     public FailureView shrunk(String description) {
         return new FailureView(sentences, story, folder, Optional.of(description));

@@ -42,7 +42,7 @@ public final class RunReport {
             throws IOException {
         if (run.hasDiagram()) {
             Files.writeString(
-                folder.resolve(MESSAGES), diagram(folder.resolve(JOURNAL)).render(faults));
+                    folder.resolve(MESSAGES), diagram(folder.resolve(JOURNAL)).render(faults));
         }
         Files.writeString(folder.resolve(TIMELINE), TimelinePage.render(operations, faults));
         Files.writeString(folder.resolve(LATENCY_RAW), LatencyRawChart.render(operations, faults));

@@ -45,7 +45,8 @@ public final class JournalExplainer {
                 var letter = Letter.ofBody(entry.src(), entry.dest(), (ObjectNode) entry.body());
                 switch (entry) {
                     case JournalEntry.Sent sent -> story.sent(sent.atNanos(), sent.messageId(), letter);
-                    case JournalEntry.Received received -> story.received(received.atNanos(), received.messageId(), letter);
+                    case JournalEntry.Received received ->
+                        story.received(received.atNanos(), received.messageId(), letter);
                     case JournalEntry.Dropped dropped -> story.dropped(dropped.messageId(), dropped.reason());
                 }
             }

@@ -76,7 +76,11 @@ public final class RunFiles implements AutoCloseable {
      * @return the explanation with which the report opens, or empty if the run is valid
      */
     public Optional<FailureView> write(
-            RunResult<?, ?> run, Results results, String title, SequencedMap<String, Object> settings, boolean isSimulated)
+            RunResult<?, ?> run,
+            Results results,
+            String title,
+            SequencedMap<String, Object> settings,
+            boolean isSimulated)
             throws IOException {
         Files.writeString(folder.resolve("test.json"), Json.of(settings).toPrettyString() + "\n");
         journal.flush();
@@ -114,8 +118,7 @@ public final class RunFiles implements AutoCloseable {
 
     private FailureView explain(RunResult<?, ?> run, Results results) {
         var story = Story.of(run, results);
-        return new FailureView(
-                results.sentences(), story, folder.path().toAbsolutePath(), Optional.empty());
+        return new FailureView(results.sentences(), story, folder.path().toAbsolutePath(), Optional.empty());
     }
 
     private static RunView view(

@@ -1,19 +1,19 @@
 package dev.gyre.maelstrom.cli;
 
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
-import dev.gyre.workloads.json.Json;
-import java.nio.file.Files;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import dev.gyre.workloads.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A base class for tests that run commands with a private store and capture their output. */
@@ -55,17 +55,21 @@ abstract class CommandLineTest {
     }
 
     /** Returns a value in the results of the latest stored run, by a JSON pointer such as {@code /failure/kind}. */
-String result(String pointer) {
-var file = store().resolve("latest/results.json");
-return assertDoesNotThrow(() -> Json.parse(Files.readString(file))).at(pointer).asText();
-}
+    String result(String pointer) {
+        var file = store().resolve("latest/results.json");
+        return assertDoesNotThrow(() -> Json.parse(Files.readString(file)))
+                .at(pointer)
+                .asText();
+    }
 
-/** Returns a pattern for the end of the line that counts the nodes, faults and operations of a shrunk run. */
-static String shrunkTo(int... counts) {
-return IntStream.of(counts).mapToObj(count -> " " + count + " [^\\d\n<]+").collect(Collectors.joining()) + "[\n<]";
-}
+    /** Returns a pattern for the end of the line that counts the nodes, faults and operations of a shrunk run. */
+    static String shrunkTo(int... counts) {
+        return IntStream.of(counts)
+                        .mapToObj(count -> " " + count + " [^\\d\n<]+")
+                        .collect(Collectors.joining()) + "[\n<]";
+    }
 
-/** Replays a stored run that has failed, and checks that it fails again with the same history. */
+    /** Replays a stored run that has failed, and checks that it fails again with the same history. */
     void assertFailureReplays(Path run) throws IOException {
         var stored = run.toRealPath();
         assertThat(run("replay", stored.toString())).as(this::out).isOne();

@@ -1,7 +1,7 @@
 package dev.gyre.maelstrom.cli;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
@@ -75,8 +75,10 @@ class FirstStepsTest {
             var node = node(challenge.template());
             var score = new ScoreTable();
             for (var stage : challenge.stages()) {
-                var flags = String.join(" ", stage.arguments()).replace("--rate 1000", "--rate " + Effort.scale(100, 1000));
-                score.add(stage, runs.computeIfAbsent(flags + " --bin " + challenge.template(), it -> run(it, node, 1)));
+                var flags =
+                        String.join(" ", stage.arguments()).replace("--rate 1000", "--rate " + Effort.scale(100, 1000));
+                score.add(
+                        stage, runs.computeIfAbsent(flags + " --bin " + challenge.template(), it -> run(it, node, 1)));
             }
             assertThat(score.validity()).as("%s%n%s", challenge.id(), score).isEqualTo(Validity.VALID);
         }
@@ -108,7 +110,9 @@ class FirstStepsTest {
         var broken = new Program<>(Msg.class, BrokenNode.factory(false));
         Seeds.of(1, 30)
                 .pinned(WITHOUT_MAJORITY)
-                .forEach(seed -> assertThat(run(testCommand("lin-kv"), broken, seed).map().get("workload")).hasFieldOrPropertyWithValue("kind", "not-linearizable"));
+                .forEach(seed -> assertThat(
+                                run(testCommand("lin-kv"), broken, seed).map().get("workload"))
+                        .hasFieldOrPropertyWithValue("kind", "not-linearizable"));
     }
 
     @Test

@@ -18,7 +18,7 @@ class NemesisReplicaTest extends CommandLineTest {
         assertThat(command(broadcast + " --nemesis kill")).as(out()).isZero();
         assertThat(command(broadcast + " --nemesis kill-wipe")).isOne();
         assertThat(result("/workload/kind")).isEqualTo("lost-element");
-assertThat(out()).contains( "fault: kill-wipe [n0]");
+        assertThat(out()).contains("fault: kill-wipe [n0]");
     }
 
     @Test

@@ -64,9 +64,7 @@ class ProcessRunTest {
     void elementTwiceInAReadIsAWarning() {
         assertThat(test("broadcast", 1, "messages", "DUPLICATED_ELEMENT")).isZero();
 
-        assertThat(out())
-                .startsWith("Warning: ")
-                .contains(":warning ").containsPattern(":duplicated-count [1-9]");
+        assertThat(out()).startsWith("Warning: ").contains(":warning ").containsPattern(":duplicated-count [1-9]");
     }
 
     @ParameterizedTest
@@ -81,8 +79,9 @@ class ProcessRunTest {
         "kafka,1,-,FORGETS,lost-write,:bad-error-types"
     })
     @Slow
-    void wrongNodesAreRejectedWithTheirAnomaly(String workload, int nodes, String read, String fault, String kind, String detail) {
-int code = run(arguments(workload, nodes, read, fault, "--seed", "2", "--init-limit", "60"));
+    void wrongNodesAreRejectedWithTheirAnomaly(
+            String workload, int nodes, String read, String fault, String kind, String detail) {
+        int code = run(arguments(workload, nodes, read, fault, "--seed", "2", "--init-limit", "60"));
 
         assertThat(out()).endsWith("Analysis invalid! (ﾉಥ益ಥ）ﾉ ┻━┻\n").contains(":kind \"" + kind + "\"", detail);
         assertThat(code).isEqualTo(1);

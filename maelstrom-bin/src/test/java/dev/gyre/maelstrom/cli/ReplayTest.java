@@ -45,7 +45,8 @@ class ReplayTest extends CommandLineTest {
     void replayOfASimulatedRunIsTheSame() throws Exception {
         command(FAILING);
         var first = latest();
-        assertThat(err()).containsSubsequence("seed 7 fails: ", first.getFileName().toString(), "recording");
+        assertThat(err())
+                .containsSubsequence("seed 7 fails: ", first.getFileName().toString(), "recording");
 
         assertThat(command("replay " + first)).isOne();
         assertThat(out())

@@ -59,7 +59,7 @@ class ServerRunTest extends CommandLineTest {
         assertThat(command("test -w echo --transport tcp --node-count 1 --bin /bin/true"))
                 .isOne();
         assertThat(result("/failure/kind")).isEqualTo("node-ended");
-assertThat(result("/failure/sentence")).contains("n0", " 0 ");
+        assertThat(result("/failure/sentence")).contains("n0", " 0 ");
     }
 
     @Test

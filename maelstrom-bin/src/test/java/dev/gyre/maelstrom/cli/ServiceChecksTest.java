@@ -16,12 +16,13 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that invariants and warnings reach the command line, scenarios and workloads. */
 class ServiceChecksTest extends CommandLineTest {
-    private static final String SIMULATE = "simulate -w echo --node-count 1 --time-limit 4 --seeds 1 --no-variation"
-            + " --no-shrink --service ";
+    private static final String SIMULATE =
+            "simulate -w echo --node-count 1 --time-limit 4 --seeds 1 --no-variation" + " --no-shrink --service ";
     private static final String COUNTING = SIMULATE + CountingEcho.class.getName();
     private static final String STRICT = " --invariants " + CountingEcho.Strict.class.getName();
 
-    private final Simulation<Msg, Void> simulation = Simulation.<Msg, Void>of(Msg.class, node -> new CountingEcho()).nodes(1);
+    private final Simulation<Msg, Void> simulation =
+            Simulation.<Msg, Void>of(Msg.class, node -> new CountingEcho()).nodes(1);
 
     @Test
     void commandChecksTheInvariantsOfTheServiceAndWarnsOnce() {
@@ -50,7 +51,9 @@ class ServiceChecksTest extends CommandLineTest {
         var second = Duration.ofSeconds(1);
         Scenario<Msg> echoes = run -> run.every(second, () -> run.client().call("n0", new Msg.Echo("a"), second));
 
-        assertThatThrownBy(() -> simulation.test(echoes)).hasRootCauseInstanceOf(BrokenInvariant.class).hasMessageContaining("at most two");
+        assertThatThrownBy(() -> simulation.test(echoes))
+                .hasRootCauseInstanceOf(BrokenInvariant.class)
+                .hasMessageContaining("at most two");
         simulation.invariants(CountingEcho.Strict.invariants());
         assertThatThrownBy(() -> simulation.test(echoes)).hasMessageContaining("at most one");
     }

@@ -22,9 +22,7 @@ class ShrinkCommandTest extends CommandLineTest {
     void seedThatFailsIsMadeSmallerAndReplaysFromItsScript() throws Exception {
         assertThat(command(FAILING)).isOne();
         var shrunk = latest().resolve("shrunk");
-        assertThat(out())
-                .containsPattern(shrunkTo(1, 0, 1) + "►")
-                .contains("\nmaelstrom replay " + shrunk + "\n");
+        assertThat(out()).containsPattern(shrunkTo(1, 0, 1) + "►").contains("\nmaelstrom replay " + shrunk + "\n");
 
         assertFailureReplays(shrunk);
 

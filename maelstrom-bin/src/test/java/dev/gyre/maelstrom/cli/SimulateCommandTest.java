@@ -69,7 +69,6 @@ class SimulateCommandTest extends CommandLineTest {
 
         assertThat(command("replay")).isOne();
         assertThat(result("/stats/never-served/0")).isEqualTo("cas");
-
     }
 
     @Test
@@ -99,7 +98,8 @@ class SimulateCommandTest extends CommandLineTest {
                         "maelstrom replay " + shrunk,
                         "<h2>Results",
                         "<code>4 s</code>")
-                .contains("href=\"shrunk/failure.html\"").containsPattern(shrunkTo(1, 0, 3));
+                .contains("href=\"shrunk/failure.html\"")
+                .containsPattern(shrunkTo(1, 0, 3));
         assertThat(stored("shrunk/failure.html")).contains("b>request 3").doesNotContain("<b>request");
     }
 
@@ -109,15 +109,19 @@ class SimulateCommandTest extends CommandLineTest {
 
         assertThat(out())
                 .containsPattern("^Node n. threw java.lang.AssertionError: served is 1 at UserServices.java:\\d+")
-                .contains("Seed 1 failed").containsPattern(shrunkTo(1, 0, 1) + "►");
+                .contains("Seed 1 failed")
+                .containsPattern(shrunkTo(1, 0, 1) + "►");
     }
 
     @Test
     void messagesThatCircleAreALivelockThatIsShrunkAndReplayed() {
         assertThat(command(misbehaving("circles", "--step-budget 500"))).isOne();
         assertThat(result("/failure/kind")).isEqualTo("livelock");
-assertThat(out()).startsWith(result("/failure/sentence"))
-                .contains("n0 -> n1 pass").containsPattern(shrunkTo(2, 0, 1)).containsPattern("►.* pass ");
+        assertThat(out())
+                .startsWith(result("/failure/sentence"))
+                .contains("n0 -> n1 pass")
+                .containsPattern(shrunkTo(2, 0, 1))
+                .containsPattern("►.* pass ");
 
         assertThat(command("replay")).isOne();
         assertThat(out()).contains("after 500 steps");

@@ -37,11 +37,11 @@ class SimulatedWorldsTest extends CommandLineTest {
 
         assertThat(sweep("gives-up", faults)).isOne();
         assertThat(result("/recovery/kind")).isEqualTo(RecoveryCheck.NO_RECOVERY);
-assertThat(out()).startsWith(result("/recovery/sentence")).contains(" 30 s", "a peer is dead");
+        assertThat(out()).startsWith(result("/recovery/sentence")).contains(" 30 s", "a peer is dead");
         for (var again : List.of("replay", "analyze", "shrink")) {
             assertThat(command(again)).as(again).isOne();
             assertThat(result("/recovery/kind")).isEqualTo(RecoveryCheck.NO_RECOVERY);
-assertThat(out()).contains("a peer is dead");
+            assertThat(out()).contains("a peer is dead");
         }
         assertThat(out()).containsPattern(shrunkTo(1, 1));
     }
@@ -50,7 +50,7 @@ assertThat(out()).contains("a peer is dead");
     void nodeThatStopsServingWithoutAnyFaultIsInvalid() {
         assertThat(sweep("tires", "--node-count 2")).isOne();
         assertThat(result("/recovery/kind")).isEqualTo(RecoveryCheck.NO_RECOVERY);
-assertThat(out()).contains( "too tired");
+        assertThat(out()).contains("too tired");
     }
 
     @Test
@@ -61,10 +61,8 @@ assertThat(out()).contains( "too tired");
         assertThat(sweep("needs-all", flags)).isOne();
         assertThat(result("/recovery/kind")).isEqualTo(RecoveryCheck.NO_RECOVERY);
 
-
         assertThat(sweep("boasts", flags)).isOne();
         assertThat(result("/recovery/kind")).isEqualTo(RecoveryCheck.FALSELY_READY);
-
     }
 
     @ParameterizedTest

@@ -21,11 +21,13 @@ record Mutant(String workload, String name, Program<?, ?> program, boolean isRar
     }
 
     /** Returns whether a run has failed by this mutant's anomaly. */
-boolean isExposedBy(Results results) {
-return FailureSignature.of(results).filter(signature -> anomaly.matcher(signature.text()).find()).isPresent();
-}
+    boolean isExposedBy(Results results) {
+        return FailureSignature.of(results)
+                .filter(signature -> anomaly.matcher(signature.text()).find())
+                .isPresent();
+    }
 
-/** Returns a copy of this mutant that is marked as rare. */
+    /** Returns a copy of this mutant that is marked as rare. */
     Mutant rare() {
         return new Mutant(workload, name, program, true, anomaly);
     }

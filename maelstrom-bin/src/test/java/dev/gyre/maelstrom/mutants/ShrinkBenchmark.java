@@ -102,13 +102,11 @@ public final class ShrinkBenchmark {
                 .orElseThrow();
         var stored = ScriptFile.read(ScriptFile.write(shrunk.after().script()));
         var replayed = subject.run(Optional.of(stored)).results();
-        return new Case(
-                mutant,
-                shrunk,
-                mutant.isExposedBy(replayed));
+        return new Case(mutant, shrunk, mutant.isExposedBy(replayed));
     }
 
     static List<String> steps(Shrunk shrunk) {
-        return ConsoleReport.lines(Reporting.ofProperties().explain(shrunk.smallest()).orElseThrow());
+        return ConsoleReport.lines(
+                Reporting.ofProperties().explain(shrunk.smallest()).orElseThrow());
     }
 }

@@ -276,7 +276,11 @@ class DiscoveryTest {
             assertThat(servedBy(client, new Write("n0"))).isEqualTo("n0");
             node("n0").close();
             await().atMost(TIMEOUT)
-                    .untilAsserted(() -> assertThat(client.ask(new Read("n9"), BRIEF).join()).isInstanceOf(Outcome.Failed.class).asString().contains("n9", "n1"));
+                    .untilAsserted(
+                            () -> assertThat(client.ask(new Read("n9"), BRIEF).join())
+                                    .isInstanceOf(Outcome.Failed.class)
+                                    .asString()
+                                    .contains("n9", "n1"));
         }
     }
 

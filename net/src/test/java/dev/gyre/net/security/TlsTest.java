@@ -120,16 +120,16 @@ class TlsTest {
                     .toList();
             assertThat(calls).extracting(CompletableFuture::join).allMatch(Outcome.Unknown.class::isInstance);
             await().untilAsserted(() -> assertThat(log.text().lines())
-.filteredOn(line -> line.contains("n0 refused the connection from "))
-.anyMatch(line -> line.contains("the peer claims to be n2, but its certificate is for [n1"))
-.anyMatch(line -> line.contains("n0 requires TLS, but the connection is unencrypted"))
-.anyMatch(line -> line.contains("TLS: ") || line.contains("claims to be n1, but has no certificate")));
+                    .filteredOn(line -> line.contains("n0 refused the connection from "))
+                    .anyMatch(line -> line.contains("the peer claims to be n2, but its certificate is for [n1"))
+                    .anyMatch(line -> line.contains("n0 requires TLS, but the connection is unencrypted"))
+                    .anyMatch(line ->
+                            line.contains("TLS: ") || line.contains("claims to be n1, but has no certificate")));
             assertThat(node.status().peers()).isEmpty();
         }
         var lines = log.text().lines().toList();
         // No exception is logged with its trace. A slow step on a busy machine may be logged with its stack.
         assertThat(lines).noneMatch(line -> line.matches("(Caused by: )?(javax?|io\\.netty)\\.[\\w.$]*Exception.*"));
-        
     }
 
     @Test

@@ -141,10 +141,11 @@ public final class Snapshotter<E> {
         current = save;
         watch.sample(true, false);
         unansweredRequests = 0;
-        store.save(save.metadata, save.writer).whenDone(snapshot -> loop.runVital(() -> {
-            snapshot.orThrow();
-            finish(save);
-        }));
+        store.save(save.metadata, save.writer)
+                .whenDone(snapshot -> loop.runVital(() -> {
+                    snapshot.orThrow();
+                    finish(save);
+                }));
     }
 
     private void finish(Save save) {

@@ -415,7 +415,10 @@ public final class ParticipationGuard {
     /** Returns whether an answer shows entries of a group in memory that has members of a release before 0.4.0. */
     private boolean isOfUnnumberedMemoryLog(RaftPreVoteReply reply) {
         var here = reply.here();
-        return !options.durability().isDurable() && reply.id() == null && here != null && here.last().index() > 0;
+        return !options.durability().isDurable()
+                && reply.id() == null
+                && here != null
+                && here.last().index() > 0;
     }
 
     private void conclude(InquiryTracker open) {

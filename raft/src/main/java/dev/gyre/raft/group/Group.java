@@ -499,7 +499,8 @@ public final class Group<E> implements JoiningReplica<E> {
 
     /** See {@code RaftService.persistsItself}. */
     public void persistsItself(long appliedIndex, long groupNumber, Runnable checkpointNeeded) {
-        var stored = StoredState.of(label, appliedIndex, groupNumber, options.durability().isDurable());
+        var stored = StoredState.of(
+                label, appliedIndex, groupNumber, options.durability().isDurable());
         selfPersistence = new SelfPersistence(
                 stored, checkpointNeeded, applyQueue, logWriter, () -> deleteOldSnapshots(running()));
         prepareForSelfPersistence();

@@ -39,7 +39,9 @@ final class DiskStore implements Service<Msg, Runnable> {
     private record State(long index, long groupNumber, List<Integer> numbers) {
         byte[] encoded() {
             var bytes = ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES * (numbers.size() + 1));
-            bytes.putLong(index).putLong(groupNumber).putInt(31 * Long.hashCode(index ^ groupNumber) + numbers.hashCode());
+            bytes.putLong(index)
+                    .putLong(groupNumber)
+                    .putInt(31 * Long.hashCode(index ^ groupNumber) + numbers.hashCode());
             numbers.forEach(bytes::putInt);
             return bytes.array();
         }

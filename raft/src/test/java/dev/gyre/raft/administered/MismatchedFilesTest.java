@@ -70,7 +70,8 @@ class MismatchedFilesTest {
 
     @Test
     void stateIsNotCombinedWithTheLogOfANewGroup() throws InterruptedException {
-        assertThat(failureOf(storeWithout(name -> name.startsWith("raft.")))).hasMessageContaining(RaftProblem.FOREIGN_STATE.id());
+        assertThat(failureOf(storeWithout(name -> name.startsWith("raft."))))
+                .hasMessageContaining(RaftProblem.FOREIGN_STATE.id());
         assertThat(failureOf(DiskStore::new)).as("the next start").hasMessageContaining(RaftProblem.FOREIGN_STATE.id());
     }
 

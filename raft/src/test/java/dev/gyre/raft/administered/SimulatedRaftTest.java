@@ -128,7 +128,8 @@ class SimulatedRaftTest {
 
     @Test
     void verifyFindsARandomNumberInTheStateMachineOfASingleNode() {
-        assertThatThrownBy(() -> tickets().nodes(1).verify(1, this::write)).hasMessageContainingAll("seed 1 ", "n0", "index");
+        assertThatThrownBy(() -> tickets().nodes(1).verify(1, this::write))
+                .hasMessageContainingAll("seed 1 ", "n0", "index");
     }
 
     @Test

@@ -29,7 +29,7 @@ final class ScenarioText {
             case Notice.MembershipChanged(var index, var membership) -> "uses members " + members(membership);
             case Notice.MembershipSettled(var index, var membership) -> "settles on members " + members(membership);
             case Notice.TransferAborted aborted -> "aborts the transfer to " + aborted.target();
-default -> notice.toString();
+            default -> notice.toString();
         };
     }
 

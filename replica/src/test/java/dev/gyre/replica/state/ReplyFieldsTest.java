@@ -44,7 +44,11 @@ class ReplyFieldsTest {
 
     @Test
     void emptyAddedAndRemovedComponentsAreNotReported() {
-        assertThat(warnings(Notes.class, "{'type':'note'}", "{'type':'note','body':'a','added':1}", "{'type':'note','removed':1}"))
+        assertThat(warnings(
+                        Notes.class,
+                        "{'type':'note'}",
+                        "{'type':'note','body':'a','added':1}",
+                        "{'type':'note','removed':1}"))
                 .isEmpty();
     }
 }

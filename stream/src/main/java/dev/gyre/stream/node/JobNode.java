@@ -428,7 +428,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     /** Delays the answer to a suspension until the sinks have committed the output of its snapshot. */
     private Promise<Answered> afterLastCommit(Promise<Answered> logged) {
         return logged.then(outcome -> {
-            if (suspendedAt().isPresent() && outcome instanceof Outcome.Ok<Answered>(Answered(Answer.Done done, var problem))) {
+            if (suspendedAt().isPresent()
+                    && outcome instanceof Outcome.Ok<Answered>(Answered(Answer.Done done, var problem))) {
                 return new SuspensionWait(node, state, deployment.nodes()).confirm(done);
             }
             return Promise.of(outcome);

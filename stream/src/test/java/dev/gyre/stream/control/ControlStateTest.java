@@ -45,9 +45,11 @@ class ControlStateTest {
         return decisions;
     }
 
-    private void refused(ControlEntry entry) { refused(entry, ""); }
+    private void refused(ControlEntry entry) {
+        refused(entry, "");
+    }
 
-private void refused(ControlEntry entry, String reason) {
+    private void refused(ControlEntry entry, String reason) {
         var before = state.encode();
         assertThat(state.apply(entry))
                 .singleElement()

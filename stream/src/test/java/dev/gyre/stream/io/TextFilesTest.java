@@ -154,8 +154,7 @@ class TextFilesTest {
         var kit = SourceKit.of(TextFiles.in(folder).following(Duration.ofSeconds(1)));
         kit.run();
         Files.writeString(file, "new\n");
-        assertThatThrownBy(kit::step)
-                .hasMessageStartingWith(file.toString()).hasMessageContainingAll(" 13", " 4 ");
+        assertThatThrownBy(kit::step).hasMessageStartingWith(file.toString()).hasMessageContainingAll(" 13", " 4 ");
     }
 
     @Test

@@ -202,8 +202,8 @@ class ObjectStoreStateMachineTest {
         assertThat(piece).isNotNull();
         piece.array()[piece.from() + 40] ^= 4;
         var damage = error(table.get("a"));
-assertThat(damage.code()).isEqualTo(SnapshotStore.DAMAGED);
-assertThat(damage.text()).containsPattern("\\b300\\b");
+        assertThat(damage.code()).isEqualTo(SnapshotStore.DAMAGED);
+        assertThat(damage.text()).containsPattern("\\b300\\b");
         assertThat(table.read("a", 0, 300).orThrow()).hasSize(300);
         var chunk = codec.encode(chunks(5, random(100)).getFirst());
         chunk[SnapshotStoreLogEntryCodec.CHUNK_HEAD + 50] ^= 1;

@@ -81,6 +81,7 @@ class HeapMapTest {
     @Test
     void firstKeyIsCheckedToo() {
         assertThatThrownBy(() -> new HeapMap(new int[0], 0))
-                .isInstanceOf(IllegalArgumentException.class).hasMessageContaining(int[].class.getName());
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining(int[].class.getName());
     }
 }

@@ -224,7 +224,8 @@ class ChangedTablesTest {
         run.partition("in", 0, Reading.of("a=1@10")).finish();
         assertThat(PermanentFailure.in(failureOf(run, lookups(String::valueOf), "a=1@20"))
                         .orElseThrow())
-                .hasMessageStartingWith("\"map for check\"").hasMessageContaining("String");
+                .hasMessageStartingWith("\"map for check\"")
+                .hasMessageContaining("String");
         assertThat(Reading.output(run.resumeAs(lookups(value -> value)).finish()))
                 .containsExactly("a true@10", "a true@20");
     }

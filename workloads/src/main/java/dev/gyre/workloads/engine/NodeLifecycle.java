@@ -1,6 +1,5 @@
 package dev.gyre.workloads.engine;
 
-import dev.gyre.workloads.engine.RunFailure.Kind;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.nemesis.Agenda;
 import dev.gyre.core.nemesis.ClusterActivity;
@@ -8,6 +7,7 @@ import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.SimulatedNode;
 import dev.gyre.core.simulation.Timeline;
+import dev.gyre.workloads.engine.RunFailure.Kind;
 import dev.gyre.workloads.json.Json;
 import dev.gyre.workloads.operator.Operator;
 import dev.gyre.workloads.spec.MalformedReply;
@@ -160,7 +160,10 @@ public final class NodeLifecycle implements Operator.Target {
                     check.check(reply.get());
                     next.run();
                 } catch (MalformedReply e) {
-                    abort(Kind.WRONG_ANSWER, node, "Node " + node + " answered " + type + " with " + reply.get() + ", but " + e.problem());
+                    abort(
+                            Kind.WRONG_ANSWER,
+                            node,
+                            "Node " + node + " answered " + type + " with " + reply.get() + ", but " + e.problem());
                 }
             } else if (!hasEndedSince(node, start)) {
                 var seconds = BigDecimal.valueOf(initTimeoutNanos, 9)
@@ -168,7 +171,10 @@ public final class NodeLifecycle implements Operator.Target {
                         .toPlainString();
                 var output =
                         host.unfinishedOutput(node).map(text -> ". " + text).orElse("");
-                abort(Kind.NO_ANSWER, node, "Node " + node + " did not answer " + type + " within " + seconds + " s" + output);
+                abort(
+                        Kind.NO_ANSWER,
+                        node,
+                        "Node " + node + " did not answer " + type + " within " + seconds + " s" + output);
             } else if (starts.getOrDefault(node, 0) == start) {
                 restartIsOver(node);
             }
@@ -243,10 +249,10 @@ public final class NodeLifecycle implements Operator.Target {
     @Override
     public void breakOff(String node, String sentence) {
         abort(Kind.UNSUPPORTED_FAULT, node, sentence);
-}
+    }
 
-private void abort(Kind kind, String node, String sentence) {
-failures.accept(new RunFailure(kind, node, sentence, Optional.empty(), host.logTail(node)));
+    private void abort(Kind kind, String node, String sentence) {
+        failures.accept(new RunFailure(kind, node, sentence, Optional.empty(), host.logTail(node)));
     }
 
     @Override

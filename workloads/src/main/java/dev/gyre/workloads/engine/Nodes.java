@@ -1,9 +1,9 @@
 package dev.gyre.workloads.engine;
 
-import dev.gyre.workloads.engine.RunFailure.Kind;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Timeline;
 import dev.gyre.workloads.engine.NodeEvent.Line;
+import dev.gyre.workloads.engine.RunFailure.Kind;
 import dev.gyre.workloads.text.Phrases;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +43,7 @@ public final class Nodes {
         this.network = network;
         this.whenBroken = whenBroken;
         clients = new ClientConnection.Factory(network, timeline, problems);
-        cluster = new NodeLifecycle(
-                ids, host, network, clients, timeline, whenBroken);
+        cluster = new NodeLifecycle(ids, host, network, clients, timeline, whenBroken);
     }
 
     ClientConnection.Factory clients() {
@@ -63,7 +62,14 @@ public final class Nodes {
             case NodeEvent.BadLine bad -> fail(Kind.INVALID_LINE, bad.node(), bad.problem(), bad.line());
             case NodeEvent.Ended ended when cluster.isDown(ended.node()) -> {}
             case NodeEvent.Ended(var node, var how, var cause, var stack) ->
-                whenBroken.accept(new RunFailure(Kind.NODE_ENDED, cause, node, "Node " + node + " " + how + at(), Optional.empty(), host.logTail(node), stack));
+                whenBroken.accept(new RunFailure(
+                        Kind.NODE_ENDED,
+                        cause,
+                        node,
+                        "Node " + node + " " + how + at(),
+                        Optional.empty(),
+                        host.logTail(node),
+                        stack));
         }
     }
 

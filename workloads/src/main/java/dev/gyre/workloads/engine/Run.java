@@ -345,8 +345,10 @@ public final class Run<I, O> {
             } else if (unread.isEmpty()) {
                 probeAfterHealing();
             } else {
-                stalled(new RecoveryCheck.Violation(RecoveryCheck.NO_RECOVERY, "The cluster does not recover: " + String.join(", ", unread) + " did not serve the final reads"
-                        + " for " + Phrases.seconds(limitNanos, 0) + ", although all faults were healed."));
+                stalled(new RecoveryCheck.Violation(
+                        RecoveryCheck.NO_RECOVERY,
+                        "The cluster does not recover: " + String.join(", ", unread) + " did not serve the final reads"
+                                + " for " + Phrases.seconds(limitNanos, 0) + ", although all faults were healed."));
                 done();
             }
         });

@@ -1,7 +1,7 @@
 package dev.gyre.workloads.engine;
 
-import java.util.Locale;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -15,41 +15,50 @@ import java.util.Optional;
  * @param logTail the last lines of the node's log
  * @param evidence lines that show the cause, such as a stack trace
  */
-public record RunFailure(Kind kind, String cause, String node, String sentence, Optional<NodeEvent.Line> line, List<String> logTail, List<String> evidence) {
+public record RunFailure(
+        Kind kind,
+        String cause,
+        String node,
+        String sentence,
+        Optional<NodeEvent.Line> line,
+        List<String> logTail,
+        List<String> evidence) {
     /** The text of the timeout with which operations end if they are outstanding when the run is aborted. */
     public static final String ABANDONED = "the run ended first";
 
     /** The kinds of failures. Their labels are stored in results, and must not change. */
-public enum Kind {
-/** A node could not be started. */
-NOT_STARTED,
-/** A node did not answer a request of its start. */
-NO_ANSWER,
-/** A node gave a wrong answer to a request of its start. */
-WRONG_ANSWER,
-/** A node does not serve the requests that a fault needs. */
-UNSUPPORTED_FAULT,
-/** A node wrote a line that is not a message. */
-INVALID_LINE,
-/** A node sent a message from or to an unknown id. */
-UNKNOWN_ADDRESS,
-/** A node exited, threw an exception or closed its output. */
-NODE_ENDED,
-/** An invariant of the user did not hold. */
-BROKEN_INVARIANT,
-/** The nodes kept a simulation from advancing. */
-LIVELOCK,
-/** A node changed a message after sending it. */
-MODIFIED_MESSAGE;
+    public enum Kind {
+        /** A node could not be started. */
+        NOT_STARTED,
+        /** A node did not answer a request of its start. */
+        NO_ANSWER,
+        /** A node gave a wrong answer to a request of its start. */
+        WRONG_ANSWER,
+        /** A node does not serve the requests that a fault needs. */
+        UNSUPPORTED_FAULT,
+        /** A node wrote a line that is not a message. */
+        INVALID_LINE,
+        /** A node sent a message from or to an unknown id. */
+        UNKNOWN_ADDRESS,
+        /** A node exited, threw an exception or closed its output. */
+        NODE_ENDED,
+        /** An invariant of the user did not hold. */
+        BROKEN_INVARIANT,
+        /** The nodes kept a simulation from advancing. */
+        LIVELOCK,
+        /** A node changed a message after sending it. */
+        MODIFIED_MESSAGE;
 
-/** Returns the name in results, such as {@code no-answer}. */
-public String label() { return name().toLowerCase(Locale.ROOT).replace('_', '-'); }
-}
+        /** Returns the name in results, such as {@code no-answer}. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
 
-/** Creates a failure without a cause or evidence. */
-public RunFailure(Kind kind, String node, String sentence, Optional<NodeEvent.Line> line, List<String> logTail) {
-this(kind, "", node, sentence, line, logTail, List.of());
-}
+    /** Creates a failure without a cause or evidence. */
+    public RunFailure(Kind kind, String node, String sentence, Optional<NodeEvent.Line> line, List<String> logTail) {
+        this(kind, "", node, sentence, line, logTail, List.of());
+    }
 
     /** Returns a failure for which no single node is to blame. */
     public static RunFailure ofCluster(Kind kind, String sentence, List<String> evidence) {

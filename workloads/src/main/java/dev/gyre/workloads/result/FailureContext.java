@@ -37,7 +37,6 @@ final class FailureContext {
     /** A number, or a name that ends with one, such as {@code n1}. */
     private static final Pattern NUMBERED = Pattern.compile("(?<!\\p{L})\\p{L}*+\\d+");
 
-
     private FailureContext() {}
 
     /** Returns the indexes of the operations that a verdict names. */
@@ -49,7 +48,8 @@ final class FailureContext {
 
     /** Adds its node to each process that a verdict names. Checkers know only the processes. */
     static String withNodes(RunResult<?, ?> run, String verdict) {
-        return References.TO_PROCESS.matcher(verdict)
+        return References.TO_PROCESS
+                .matcher(verdict)
                 .replaceAll(match -> run.nodeOf(Integer.parseInt(match.group(1)))
                         .map(node -> "$0 on " + Matcher.quoteReplacement(node))
                         .orElse("$0"));

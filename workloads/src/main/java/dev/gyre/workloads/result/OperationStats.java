@@ -77,7 +77,9 @@ record OperationStats(Tally all, SequencedMap<String, Tally> byFunction) {
         var kinds = new LinkedHashMap<String, Object>();
         byFunction.forEach((function, tally) -> kinds.put(function, tally.toMap(tally.ok > 0)));
         map.put("by-f", kinds);
-if (!neverServed().isEmpty()) { map.put("never-served", neverServed()); }
+        if (!neverServed().isEmpty()) {
+            map.put("never-served", neverServed());
+        }
         return map;
     }
 }

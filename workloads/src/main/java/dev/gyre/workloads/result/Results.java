@@ -1,10 +1,10 @@
 package dev.gyre.workloads.result;
 
-import dev.gyre.core.harness.RecoveryCheck;
 import static dev.gyre.workloads.result.RequestOutcomeCounts.REMOVE_MEMBER;
 
 import dev.gyre.core.checker.CheckResult;
 import dev.gyre.core.checker.Validity;
+import dev.gyre.core.harness.RecoveryCheck;
 import dev.gyre.core.history.Operation;
 import dev.gyre.workloads.engine.NetworkCounts;
 import dev.gyre.workloads.engine.NetworkCounts.Tally;
@@ -144,8 +144,8 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
             if (stored.get(RECOVERY) instanceof Map<?, ?> recovery
                     && recovery.get("sentence") instanceof String stall) {
                 // Releases before 0.4.0 stored no kind.
-var kind = recovery.get("kind") instanceof String given ? given : RecoveryCheck.NO_RECOVERY;
-findings.addStall(new RecoveryCheck.Violation(kind, stall), history);
+                var kind = recovery.get("kind") instanceof String given ? given : RecoveryCheck.NO_RECOVERY;
+                findings.addStall(new RecoveryCheck.Violation(kind, stall), history);
             }
             if (stored.get(NEVER_INJECTED) instanceof List<?> faults) {
                 findings.addNeverInjected(faults.stream().map(String::valueOf).toList());
@@ -183,12 +183,13 @@ findings.addStall(new RecoveryCheck.Violation(kind, stall), history);
         var map = figures();
         map.put("valid?", false);
         map.put("kind", stall.kind());
-map.put("sentence", stall.description());
+        map.put("sentence", stall.description());
         return map;
     }
 
     private static CheckResult brokeOff() {
-        return CheckResult.unknown("nothing-observed", "The run was aborted, so its history was not checked.", figures());
+        return CheckResult.unknown(
+                "nothing-observed", "The run was aborted, so its history was not checked.", figures());
     }
 
     private static List<String> sentences(RunFailure failure) {
@@ -275,8 +276,10 @@ map.put("sentence", stall.description());
         var map = figures();
         map.put("valid?", false);
         map.put("kind", failure.kind().label());
-if (!failure.cause().isEmpty()) { map.put("cause", failure.cause()); }
-if (!failure.node().isEmpty()) {
+        if (!failure.cause().isEmpty()) {
+            map.put("cause", failure.cause());
+        }
+        if (!failure.node().isEmpty()) {
             map.put("node", failure.node());
         }
         map.put("sentence", failure.sentence());

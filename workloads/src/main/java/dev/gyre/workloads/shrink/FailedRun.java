@@ -36,7 +36,9 @@ public record FailedRun(ScriptRunner runner, Optional<Script> script, RunResult<
                 .filter(event -> event.isNemesis() && event.startsFault() && rerun.shares(event.atNanos()))
                 .map(HistoryEvent::fault)
                 .collect(Collectors.toCollection(ArrayList::new));
-        return given.faults().stream().takeWhile(fault -> begun.remove(fault.fault())).toList();
+        return given.faults().stream()
+                .takeWhile(fault -> begun.remove(fault.fault()))
+                .toList();
     }
 
     @Override
@@ -79,6 +81,8 @@ public record FailedRun(ScriptRunner runner, Optional<Script> script, RunResult<
 
     /** Returns the sentences to show above the steps of a run, which replace a checker's context. */
     public static List<String> briefly(RunResult<?, ?> run, Results results) {
-        return run.failure().isEmpty() && run.stall().isEmpty() ? results.sentences().subList(0, 1) : results.sentences();
+        return run.failure().isEmpty() && run.stall().isEmpty()
+                ? results.sentences().subList(0, 1)
+                : results.sentences();
     }
 }

@@ -112,12 +112,14 @@ public record ScriptRunner(
         return runSeed(true, new RunObserver() {});
     }
 
-    private Simulator.Simulated<?, ?> simulate(Optional<Script> script, RunObserver observer, boolean transcribes, Optional<Rerun> rerun) {
+    private Simulator.Simulated<?, ?> simulate(
+            Optional<Script> script, RunObserver observer, boolean transcribes, Optional<Rerun> rerun) {
         var controls = new Simulator.Controls(
                 script.map(Script::schedule), transcribes, aborted -> onExit.applyAsInt(check(aborted)), rerun);
         var random = rerun.map(plan.random()::varying).orElse(plan.random());
         var varied = new RunPlan(plan.nodes(), plan.load(), plan.latency(), plan.faults(), random, plan.conditions());
-        return Simulator.run(varied, controls, Workloads.create(workload, options).orElseThrow(), program, observer);
+        return Simulator.run(
+                varied, controls, Workloads.create(workload, options).orElseThrow(), program, observer);
     }
 
     private Outcome check(Simulator.Simulated<?, ?> run) {

@@ -43,6 +43,7 @@ public record Shrunk(Outcome before, Outcome after, FailedRun smallest, int runs
 
     /** Describes how much smaller the run has become. */
     public String heading() {
-        return "Shrunk from " + before.script().describeSize() + " to " + after.script().describeSize();
+        return "Shrunk from " + before.script().describeSize() + " to "
+                + after.script().describeSize();
     }
 }

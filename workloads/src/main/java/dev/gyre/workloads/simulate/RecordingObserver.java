@@ -11,7 +11,8 @@ public record RecordingObserver(Recorder recorder) implements RunObserver {
     @Override
     public void event(HistoryEvent event) {
         if (event.isNemesis() && event.startsFault()) {
-            recorder.faultBegan(event.fault(), event.fault() + " " + event.value().asText());
+            recorder.faultBegan(
+                    event.fault(), event.fault() + " " + event.value().asText());
         } else if (event.isNemesis()) {
             recorder.faultEnded(event.fault());
         }

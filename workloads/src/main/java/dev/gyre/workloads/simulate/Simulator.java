@@ -56,7 +56,10 @@ public final class Simulator {
      * @param rerun the purpose of the run, if it repeats a failed one
      */
     public record Controls(
-            Optional<FaultAndRequestSchedule> schedule, boolean transcribes, ToIntFunction<Simulated<?, ?>> onExit, Optional<Rerun> rerun) {}
+            Optional<FaultAndRequestSchedule> schedule,
+            boolean transcribes,
+            ToIntFunction<Simulated<?, ?>> onExit,
+            Optional<Rerun> rerun) {}
 
     /** Runs a plan to its end. */
     public static <I, O> Simulated<I, O> run(
@@ -99,7 +102,13 @@ public final class Simulator {
         transcript.ifPresent(run::addListener);
         host.connect(run::accept, run::abort);
         Supplier<Simulated<I, O>> result = () -> new Simulated<>(
-                run.result(), timeline.nowNanos(), run.traceHash(), run.schedule(), host.sometimes(), transcript, host.thrown());
+                run.result(),
+                timeline.nowNanos(),
+                run.traceHash(),
+                run.schedule(),
+                host.sometimes(),
+                transcript,
+                host.thrown());
 
         var output = NodeOutput.capture(timeline, line -> observer.log(line.atNanos(), line.node(), line.text()));
         var guard = ExitGuard.open(timeline, exit -> {
@@ -123,7 +132,8 @@ public final class Simulator {
             if (!isFromNetwork(e)) {
                 throw e;
             }
-            run.abort(RunFailure.ofCluster(RunFailure.Kind.MODIFIED_MESSAGE, "A node modified a message: " + e.getMessage(), List.of()));
+            run.abort(RunFailure.ofCluster(
+                    RunFailure.Kind.MODIFIED_MESSAGE, "A node modified a message: " + e.getMessage(), List.of()));
         }
     }
 
@@ -136,6 +146,7 @@ public final class Simulator {
     private static RunFailure livelock(StepBudget.Overrun overrun) {
         var evidence = new ArrayList<>(overrun.evidence().lines().toList());
         evidence.add("If the nodes do need this many steps, raise --step-budget");
-        return RunFailure.ofCluster(RunFailure.Kind.LIVELOCK, "The nodes are in a livelock: " + overrun.summary(), evidence);
+        return RunFailure.ofCluster(
+                RunFailure.Kind.LIVELOCK, "The nodes are in a livelock: " + overrun.summary(), evidence);
     }
 }

@@ -30,7 +30,10 @@ final class StackTraces {
         var heading = String.join("\nCaused by: ", causes);
         boolean addsNothing = frames.isEmpty() && causes.size() == 1;
         return new NodeEvent.Ended(
-                node, "threw " + causes.getFirst() + place(frames), failure.getClass().getName() + place(frames), addsNothing ? List.of() : lines(heading, frames));
+                node,
+                "threw " + causes.getFirst() + place(frames),
+                failure.getClass().getName() + place(frames),
+                addsNothing ? List.of() : lines(heading, frames));
     }
 
     /** Returns the failure for a broken invariant, with the frames of its function if that threw. */

@@ -49,7 +49,8 @@ final class KafkaStalledPolls {
         return ends.entrySet().stream()
                 .filter(end -> from.containsKey(end.getKey()) && from.getOrDefault(end.getKey(), 0L) <= end.getValue())
                 .findFirst()
-                .map(end -> KafkaFinalPolls.FRUITLESS_MAX + " final polls in a row (" + References.PROCESS + poll.process()
+                .map(end -> KafkaFinalPolls.FRUITLESS_MAX + " final polls in a row (" + References.PROCESS
+                        + poll.process()
                         + ", up to " + References.OPERATION + poll.index() + ") returned nothing from offset "
                         + from.get(end.getKey()) + " of key " + end.getKey()
                         + ", although a message was acknowledged at offset " + end.getValue() + " (stalled-poll).");

@@ -185,7 +185,10 @@ final class KafkaWorkload implements WorkloadSpec<KafkaAction, AnsweredKafkaRequ
         String note = messages.validity() == Validity.VALID
                 ? " Maelstrom does not check this, and would accept the history."
                 : " Maelstrom does not check this.";
-        return CheckResult.invalid(stalled.isPresent() ? "stalled-poll" : commits.kind().orElseThrow(), stalled.orElse(commits.sentence()) + note, details);
+        return CheckResult.invalid(
+                stalled.isPresent() ? "stalled-poll" : commits.kind().orElseThrow(),
+                stalled.orElse(commits.sentence()) + note,
+                details);
     }
 
     /** Converts an operation for the checker, adding to a successful poll the offsets from which it read. */

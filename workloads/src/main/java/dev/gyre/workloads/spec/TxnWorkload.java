@@ -174,7 +174,8 @@ final class TxnWorkload<M> implements WorkloadSpec<Transaction<M>, List<M>> {
         // The weak models allow every read to be stale, so a node that stores nothing violates none of them.
         boolean sawNoWrite = result.details().get("wr-count") instanceof Number count && count.longValue() == 0;
         if (result.validity() == Validity.VALID && sawNoWrite) {
-            return CheckResult.unknown("no-dependencies",
+            return CheckResult.unknown(
+                    "no-dependencies",
                     "No transaction read a value that another one wrote, so it is unknown whether the nodes store"
                             + " anything.",
                     result.details());

@@ -101,7 +101,11 @@ public final class WorkloadSubject implements Subject<Outcome> {
         var command = replayCommand.map(it -> it.apply(seed));
         var shrunk = budget.flatMap(it -> Shrunk.of(runner, Optional.empty(), Optional.empty(), it));
         var outcome = shrunk.map(Shrunk::after).orElse(failed.trial());
-        var verdict = String.join("\n", shrunk.isPresent() ? FailedRun.briefly(outcome.run(), outcome.results()) : outcome.results().sentences());
+        var verdict = String.join(
+                "\n",
+                shrunk.isPresent()
+                        ? FailedRun.briefly(outcome.run(), outcome.results())
+                        : outcome.results().sentences());
         var lines = new ArrayList<>(List.of("seed " + seed + " fails", verdict, ""));
         shrunk.ifPresent(it -> lines.add(it.heading() + ":"));
         var explanation = reporting.explain(shrunk.map(Shrunk::smallest)

@@ -1,7 +1,7 @@
 package dev.gyre.workloads.engine;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -130,7 +130,9 @@ class LinKvRunTest {
 
         assertThat(judged.workload("valid?")).isEqualTo("true");
         assertThat(judged.results().validity()).isEqualTo(Validity.INVALID);
-assertThat(judged.results().map().get("stats")).extracting("never-served", LIST).contains("cas", "write");
+        assertThat(judged.results().map().get("stats"))
+                .extracting("never-served", LIST)
+                .contains("cas", "write");
     }
 
     @ParameterizedTest

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.RpcError;
-import dev.gyre.core.history.Operation;
 import dev.gyre.core.harness.RecoveryCheck;
+import dev.gyre.core.history.Operation;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -140,7 +140,8 @@ class ResultsTest {
 
     @Test
     void aRunThatBrokeOffIsInvalidAndTellsLineAndLog() {
-        var failure = new RunFailure(RunFailure.Kind.INVALID_LINE,
+        var failure = new RunFailure(
+                RunFailure.Kind.INVALID_LINE,
                 "n2",
                 "Line 3 of node n2's output is not JSON",
                 Optional.of(new Line(3, "Got it!")),

@@ -1,7 +1,7 @@
 package dev.gyre.workloads.spec;
 
-import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.LIST;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
@@ -178,7 +178,11 @@ class SimulatedWorkloadsTest {
                         .validity())
                 .isEqualTo(Validity.VALID);
         assertThat(run("lin-kv", new Program<Cell, Void>(Cell.class, node -> new Cells(true)))
-                        .map().get("workload")).hasFieldOrPropertyWithValue("kind", "not-linearizable").extracting("failures", LIST).startsWith("0");
+                        .map()
+                        .get("workload"))
+                .hasFieldOrPropertyWithValue("kind", "not-linearizable")
+                .extracting("failures", LIST)
+                .startsWith("0");
     }
 
     @Test

@@ -11,7 +11,11 @@ import org.jspecify.annotations.Nullable;
 /** The acceptor of all keys on one node. A reply waits until the state that it reveals is durable. */
 final class Acceptor {
     /** The state of one key. Ballots are positive. */
-    record Register(long key, long promised, long accepted, @Nullable Long value) {}
+    record Register(
+            long key,
+            long promised,
+            long accepted,
+            @Nullable Long value) {}
 
     private final SortedMap<Long, Register> registers = new TreeMap<>();
     private final PlantedBug<PaxosBug> bug;

@@ -29,7 +29,8 @@ public sealed interface Msg {
     record Prepare(long key, long ballot) implements Paxos {}
 
     /** Grants a {@link Prepare}, and reports the last accepted value with its ballot. */
-    record Prepared(long key, long ballot, long accepted, @Nullable Long value) implements Paxos {}
+    record Prepared(
+            long key, long ballot, long accepted, @Nullable Long value) implements Paxos {}
 
     /** Proposes a value. Null means that the key does not exist. */
     record Accept(long key, long ballot, @Nullable Long value) implements Paxos {}

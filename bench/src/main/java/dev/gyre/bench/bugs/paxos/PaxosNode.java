@@ -46,6 +46,7 @@ public final class PaxosNode implements Service<Msg, PaxosNode.Timeout> {
         final Set<String> accepted = new TreeSet<>();
         final Set<String> rejected = new TreeSet<>();
         long newestBallot;
+
         @Nullable Long newestValue;
 
         Round(long key, long ballot, List<Call> calls) {
@@ -74,7 +75,8 @@ public final class PaxosNode implements Service<Msg, PaxosNode.Timeout> {
     public void step(Event<Msg, Timeout> event, Network<Msg> network) {
         switch (event) {
             case Event.Received(var message) -> receive(message);
-            case Event.Signal(var timeout) -> round(timeout.key(), timeout.ballot()).ifPresent(this::fail);
+            case Event.Signal(var timeout) ->
+                round(timeout.key(), timeout.ballot()).ifPresent(this::fail);
             case Event.EndOfInput() -> {}
         }
     }
@@ -92,14 +94,20 @@ public final class PaxosNode implements Service<Msg, PaxosNode.Timeout> {
 
     private void onPaxos(String sender, Msg.Paxos message) {
         switch (message) {
-            case Msg.Prepare prepare -> acceptor.prepare(prepare, false, reply -> node.network().send(sender, reply));
-            case Msg.Accept accept -> acceptor.accept(accept, reply -> node.network().send(sender, reply));
+            case Msg.Prepare prepare ->
+                acceptor.prepare(prepare, false, reply -> node.network().send(sender, reply));
+            case Msg.Accept accept ->
+                acceptor.accept(accept, reply -> node.network().send(sender, reply));
             case Msg.Prepared promise -> onPrepared(sender, promise);
             case Msg.Accepted(long key, long ballot) ->
-                round(key, ballot).filter(round -> completesMajority(round.accepted, sender)).ifPresent(this::succeed);
+                round(key, ballot)
+                        .filter(round -> completesMajority(round.accepted, sender))
+                        .ifPresent(this::succeed);
             case Msg.Rejected(long key, long ballot, long promised) -> {
                 highestRival = Math.max(highestRival, promised);
-                round(key, ballot).filter(round -> completesMajority(round.rejected, sender)).ifPresent(this::fail);
+                round(key, ballot)
+                        .filter(round -> completesMajority(round.rejected, sender))
+                        .ifPresent(this::fail);
             }
         }
     }

@@ -56,7 +56,8 @@ final class Tablet {
             return new Msg.Aborted(); // The holder may yet commit with an earlier timestamp than the reader's.
         }
         var version = versionsOf(key).floorEntry(start);
-        return new Msg.Value(key, version == null ? List.of() : version.getValue().list());
+        return new Msg.Value(
+                key, version == null ? List.of() : version.getValue().list());
     }
 
     private Msg prewrite(Msg.Prewrite request) {
@@ -84,7 +85,10 @@ final class Tablet {
     }
 
     private Msg fate(Msg.ToTablet request) {
-        for (var version : versionsOf(request.key()).tailMap(request.start(), false).reversed().entrySet()) {
+        for (var version : versionsOf(request.key())
+                .tailMap(request.start(), false)
+                .reversed()
+                .entrySet()) {
             if (version.getValue().start() == request.start()) {
                 return new Msg.Committed(version.getKey());
             }

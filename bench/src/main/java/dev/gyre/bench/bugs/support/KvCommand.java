@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param from the value that a compare-and-set expects, and otherwise null
  * @param to the new value, or null for a read
  */
-public record KvCommand(long key, @Nullable Long from, @Nullable Long to) {
+public record KvCommand(
+        long key, @Nullable Long from, @Nullable Long to) {
     /** Returns the value of the key after this operation. Null means that the key does not exist. */
     public @Nullable Long applyTo(@Nullable Long value) {
         return to != null && (from == null || from.equals(value)) ? to : value;

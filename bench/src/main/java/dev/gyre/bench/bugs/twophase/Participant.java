@@ -38,7 +38,8 @@ final class Participant {
         this.outbox = outbox;
         journal = new Journal<>(storage, "shard", Change.class, Journal.Flaw.NONE, this::apply);
         if (bug.is(TwoPhaseBug.READ_LOCKS_NOT_RECOVERED)) {
-            prepared.replaceAll((id, ops) -> ops.stream().filter(op -> !op.reads()).toList());
+            prepared.replaceAll(
+                    (id, ops) -> ops.stream().filter(op -> !op.reads()).toList());
         }
     }
 

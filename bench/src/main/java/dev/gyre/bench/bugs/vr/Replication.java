@@ -22,8 +22,9 @@ final class Replication {
     /** The number of ticks without a message from the primary after which a replica moves to the next view. */
     private static final int TIMEOUT_TICKS = 4;
 
-    private static final Comparator<Msg.DoViewChange> BY_RECENCY =
-            Comparator.comparingLong(Msg.DoViewChange::normalView).thenComparingInt(offer -> offer.suffix().end());
+    private static final Comparator<Msg.DoViewChange> BY_RECENCY = Comparator.comparingLong(
+                    Msg.DoViewChange::normalView)
+            .thenComparingInt(offer -> offer.suffix().end());
 
     private final Set<String> changingPeers = new TreeSet<>();
     private final SortedMap<String, Msg.DoViewChange> offers = new TreeMap<>();
@@ -149,7 +150,9 @@ final class Replication {
 
     private void onDurable(String replica, int length) {
         durableLengths.merge(replica, length, Math::max);
-        if (isMajority((int) durableLengths.values().stream().filter(other -> other >= length).count())) {
+        if (isMajority((int) durableLengths.values().stream()
+                .filter(other -> other >= length)
+                .count())) {
             log.commit(length);
         }
     }
@@ -161,7 +164,8 @@ final class Replication {
             return;
         }
         if (suffix.end() > log.length()) {
-            log.append(suffix.entries().subList(log.length() - suffix.from(), suffix.entries().size()));
+            log.append(suffix.entries()
+                    .subList(log.length() - suffix.from(), suffix.entries().size()));
         }
         log.commit(committed);
         tellPrimaryWhenDurable(new Msg.PrepareOk(log.view(), log.length()));

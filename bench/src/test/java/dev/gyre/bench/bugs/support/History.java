@@ -34,7 +34,8 @@ final class History {
     }
 
     boolean hasSuccessSince(long nanos) {
-        return calls.stream().anyMatch(call -> call.startNanos() >= nanos && call.reply().isPresent());
+        return calls.stream()
+                .anyMatch(call -> call.startNanos() >= nanos && call.reply().isPresent());
     }
 
     /** Returns whether some order of the calls explains all replies and respects real time. */
@@ -63,6 +64,9 @@ final class History {
 
     @Override
     public String toString() {
-        return calls.stream().map(call -> call.reply().orElse("unknown")).toList().toString();
+        return calls.stream()
+                .map(call -> call.reply().orElse("unknown"))
+                .toList()
+                .toString();
     }
 }

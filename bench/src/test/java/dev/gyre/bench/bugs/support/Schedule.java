@@ -136,12 +136,17 @@ public final class Schedule<M> {
 
     private History play(long seed, String... arguments) {
         var history = new History();
-        simulation.arguments(arguments).faults(faults).run(seed, run -> actions.forEach(each -> each.accept(run, history)));
+        simulation
+                .arguments(arguments)
+                .faults(faults)
+                .run(seed, run -> actions.forEach(each -> each.accept(run, history)));
         return history;
     }
 
     private Schedule<M> transact(int at, String node, String function, JsonNode value, long... keys) {
-        var ops = LongStream.of(keys).mapToObj(key -> new ListOp(function, key, value)).toList();
+        var ops = LongStream.of(keys)
+                .mapToObj(key -> new ListOp(function, key, value))
+                .toList();
         return call(at, node, request("Txn", Map.of("txn", ops)), state -> Map.of("txn", ListOp.execute(ops, state)));
     }
 

@@ -141,7 +141,8 @@ final class Convergence {
         details.put("not-converged", violations.stream().limit(LISTED_MAX).toList());
         details.put("not-converged-count", violations.size());
         String sentence = "The replicas did not converge: " + violations.getFirst() + " (not-converged).";
-        return CheckResult.invalid(result.validity() == Validity.INVALID ? result.kind().orElseThrow() : "not-converged",
+        return CheckResult.invalid(
+                result.validity() == Validity.INVALID ? result.kind().orElseThrow() : "not-converged",
                 switch (result.validity()) {
                     case INVALID -> result.sentence();
                     case UNKNOWN -> sentence + " Maelstrom does not check convergence.";

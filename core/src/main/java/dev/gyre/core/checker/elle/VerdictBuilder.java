@@ -66,7 +66,8 @@ record VerdictBuilder<M>(
             return CheckResult.invalid(bad.iterator().next().label(), invalidSentence(bad), details);
         }
         if (transactions.okCount() == 0) {
-            return CheckResult.unknown("nothing-observed", "No transaction succeeded, so " + asked() + " cannot be checked.", details);
+            return CheckResult.unknown(
+                    "nothing-observed", "No transaction succeeded, so " + asked() + " cannot be checked.", details);
         }
         if (seen == Seen.PART) {
             String sentence = "Gave up: the history has more dependencies between transactions than the budget allows,"

@@ -23,7 +23,8 @@ public final class ReportPhrases {
         String times = operation.isUnknown()
                 ? "invoked at " + seconds(operation.invokedNanos()) + ", outcome unknown"
                 : seconds(operation.invokedNanos()) + " to " + seconds(operation.completedNanos());
-        return "(" + References.PROCESS + operation.process() + ", " + References.OPERATION + operation.index() + ", " + times + ")";
+        return "(" + References.PROCESS + operation.process() + ", " + References.OPERATION + operation.index() + ", "
+                + times + ")";
     }
 
     /** Formats the first few values of a list, and the number of the others. */

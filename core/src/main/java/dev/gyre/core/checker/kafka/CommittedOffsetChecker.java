@@ -39,9 +39,11 @@ public final class CommittedOffsetChecker {
     /** The part of a commit that concerns one key. */
     private record Commit(Operation<?, ?> operation, long offset) {}
 
-private record Violation(String kind, String text) {
-String sentence() { return text + " (" + kind + ")."; }
-}
+    private record Violation(String kind, String text) {
+        String sentence() {
+            return text + " (" + kind + ").";
+        }
+    }
 
     private final Map<String, List<Commit>> commits = new HashMap<>();
     private final FinalReads<KafkaRequest, KafkaReply> finalLists;
@@ -89,9 +91,10 @@ String sentence() { return text + " (" + kind + ")."; }
                 .filter(commit -> commit.operation.invokedNanos() <= list.completedNanos())
                 .toList();
         if (listed != null && listed > 0 && begun.stream().allMatch(commit -> commit.offset < listed)) {
-            violations.add(new Violation("uncommitted-offset", "A list of committed offsets " + ReportPhrases.where(list) + " returned offset " + listed
-                    + " for key " + key + ", but no client had committed that offset or a higher one"
-                    ));
+            violations.add(new Violation(
+                    "uncommitted-offset",
+                    "A list of committed offsets " + ReportPhrases.where(list) + " returned offset " + listed
+                            + " for key " + key + ", but no client had committed that offset or a higher one"));
         } else if (isFinal) {
             checkFinal(list, key, listed, begun);
         }
@@ -112,20 +115,25 @@ String sentence() { return text + " (" + kind + ")."; }
                                 || commit.operation.completedNanos() >= latest.operation.invokedNanos())
                         .anyMatch(commit -> commit.offset <= listed);
         if (!isExplained) {
-            violations.add(new Violation("lost-commit", "A final list of committed offsets " + ReportPhrases.where(list) + " returned "
-                    + (listed == null ? "no offset" : "offset " + listed) + " for key " + key
-                    + ", although the commit of offset " + latest.offset + " was acknowledged "
-                    + ReportPhrases.where(latest.operation) ));
+            violations.add(new Violation(
+                    "lost-commit",
+                    "A final list of committed offsets " + ReportPhrases.where(list) + " returned "
+                            + (listed == null ? "no offset" : "offset " + listed) + " for key " + key
+                            + ", although the commit of offset " + latest.offset + " was acknowledged "
+                            + ReportPhrases.where(latest.operation)));
         }
     }
 
     private CheckResult result(int lists) {
         var details = new LinkedHashMap<String, Object>();
         details.put("list-count", lists);
-        details.put("offset-errors", violations.stream().limit(LISTED_MAX).map(Violation::sentence).toList());
+        details.put(
+                "offset-errors",
+                violations.stream().limit(LISTED_MAX).map(Violation::sentence).toList());
         details.put("offset-error-count", violations.size());
         if (!violations.isEmpty()) {
-            return CheckResult.invalid(violations.getFirst().kind, violations.getFirst().sentence(), details);
+            return CheckResult.invalid(
+                    violations.getFirst().kind, violations.getFirst().sentence(), details);
         }
         String sentence =
                 ReportPhrases.count(lists, "list of offsets agrees", "lists of offsets agree") + " with the commits.";

@@ -22,9 +22,9 @@ final class KafkaAnomalyCollector {
     private final Map<KafkaAnomaly, Integer> counts = new EnumMap<>(KafkaAnomaly.class);
 
     /** The reason for an unknown verdict. */
-record Doubt(String kind, String sentence) {}
+    record Doubt(String kind, String sentence) {}
 
-/** Records an anomaly. {@code text} is a sentence without a full stop. */
+    /** Records an anomaly. {@code text} is a sentence without a full stop. */
     void add(KafkaAnomaly type, String text) {
         counts.merge(type, 1, Integer::sum);
         var texts = descriptions.computeIfAbsent(type, t -> new ArrayList<>());

@@ -1,8 +1,7 @@
 package dev.gyre.core.checker.kafka;
 
-import dev.gyre.core.checker.kafka.KafkaAnomalyCollector.Doubt;
 import dev.gyre.core.checker.CheckResult;
-import dev.gyre.core.checker.Validity;
+import dev.gyre.core.checker.kafka.KafkaAnomalyCollector.Doubt;
 import dev.gyre.core.history.Operation;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -108,10 +107,13 @@ public final class KafkaChecker {
         seen.put("poll-count", taken.polls());
         Optional<Doubt> open = Optional.empty();
         if (cycles.full()) {
-            open = Optional.of(new Doubt("budget-exceeded", "Gave up: more messages were polled than the budget of " + dependenciesMax
-                    + " allows, and those examined show no forbidden anomaly."));
+            open = Optional.of(new Doubt(
+                    "budget-exceeded",
+                    "Gave up: more messages were polled than the budget of " + dependenciesMax
+                            + " allows, and those examined show no forbidden anomaly."));
         } else if (acknowledged + taken.polls() == 0) {
-            open = Optional.of(new Doubt("nothing-observed", "No send or poll succeeded, so the history cannot be checked."));
+            open = Optional.of(
+                    new Doubt("nothing-observed", "No send or poll succeeded, so the history cannot be checked."));
         }
         return findings.verdict(allowedIn(history), seen, open);
     }

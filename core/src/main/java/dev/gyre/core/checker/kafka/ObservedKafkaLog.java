@@ -117,7 +117,8 @@ final class ObservedKafkaLog {
             findings.add(KafkaAnomaly.UNSENT_MESSAGE, polled + "was never sent");
         } else if (send.failed()) {
             findings.add(
-                    KafkaAnomaly.G1A, polled + References.OPERATION + send.operation() + " sent, although that send failed");
+                    KafkaAnomaly.G1A,
+                    polled + References.OPERATION + send.operation() + " sent, although that send failed");
         }
     }
 

@@ -28,7 +28,7 @@ record Case(String name, String model, String history, List<String> anomalies, S
         assertThat(result.details().get("anomaly-types")).as(result.sentence()).isEqualTo(anomalies);
         assertThat(result.validity()).isEqualTo(anomalies.isEmpty() ? Validity.VALID : Validity.INVALID);
         assertThat(result.kind()).isEqualTo(anomalies.stream().findFirst());
-assertThat(result.sentence()).contains(reason);
+        assertThat(result.sentence()).contains(reason);
     }
 
     @Override

@@ -118,8 +118,7 @@ final class RwRegisterCheckerTest {
                         """,
                         "G-single",
                         "T1 read key y = nothing, which T0 overwrote with 1 (every key starts without a value)"),
-                Case.invalid(
-                        "long fork", "snapshot-isolation", """
+                Case.invalid("long fork", "snapshot-isolation", """
                         p0 0-9 ok w x 1
                         p1 0-9 ok w y 1
                         p2 0-9 ok r x 1; r y _

@@ -55,7 +55,8 @@ class KvExamplesTest {
             if (event instanceof Event.Received(var message)) {
                 lists.write("k", List.of(7L))
                         .then(written -> lists.read("k"))
-                        .whenDone(read -> network.reply(message, new Msg.Total(read.orThrow().getFirst())));
+                        .whenDone(read -> network.reply(
+                                message, new Msg.Total(read.orThrow().getFirst())));
             }
         };
     }

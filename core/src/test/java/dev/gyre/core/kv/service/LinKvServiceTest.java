@@ -77,7 +77,9 @@ final class LinKvServiceTest {
     void requestsThatMakeNoSenseAreErrors() {
         try (var cluster = StreamCluster.start(1, KvMessage.class, LinKvService::new)) {
             cluster.call("n0", "{\"type\":\"write\",\"key\":1,\"value\":1}");
-            assertThat(error(cluster, "{\"type\":\"delete\",\"key\":1}")).startsWith("10 ").contains("\"delete\"");
+            assertThat(error(cluster, "{\"type\":\"delete\",\"key\":1}"))
+                    .startsWith("10 ")
+                    .contains("\"delete\"");
             assertThat(error(cluster, "{\"type\":\"read_ok\",\"value\":1}"))
                     .startsWith("403 clients may not send \"read_ok\"");
             assertThat(error(cluster, "{\"type\":\"write\",\"key\":1}"))
