@@ -2,8 +2,8 @@
  * A benchmark of how quickly {@code maelstrom simulate} finds bugs.
  *
  * <p>Each subpackage but {@code support} has a correct service and an enum of bugs, of which the node's argument plants
- * one. A bug's Javadoc describes the mistake and an execution that exposes it, and names a published report of its
- * kind or of the rule that it breaks. "Thesis" means Diego Ongaro's dissertation on Raft, and {@code owner/project#1}
+ * one. A bug's Javadoc describes the mistake and an execution that exposes it, and may name a published report of its
+ * kind. "Thesis" means Diego Ongaro's dissertation on Raft, and {@code owner/project#1}
  * is an issue or pull request on GitHub.
  *
  * <p>The bugs of {@code paxos} and {@code twophase} are held out: they measure the search on bugs that it was not made

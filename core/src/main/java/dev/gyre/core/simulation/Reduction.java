@@ -16,6 +16,11 @@ import java.util.function.Predicate;
 public final class Reduction {
     private Reduction() {}
 
+    /** Returns a sublist as {@link #smallest(List, Predicate, BooleanSupplier)} does, without a limit. */
+    public static <T> List<T> smallest(List<T> parts, Predicate<? super List<T>> fails) {
+        return smallest(parts, fails, () -> false);
+    }
+
     /**
      * Returns a sublist of {@code parts} that still fails, and from which no single element can be removed without
      * losing the failure. It is a local minimum, and not necessarily the shortest failing sublist.

@@ -5,40 +5,30 @@ public enum PercolatorBug {
     /**
      * A rollback that finds no lock leaves no record. The prewrite of the primary key is delayed until a secondary lock
      * has expired and been rolled back. It then succeeds, and half of the transaction commits.
-     *
-     * <p>Source: the rollback records of TiKV, which exist to refuse such a prewrite.
      */
     ROLLBACK_NOT_RECORDED,
 
     /**
      * A timeout of the primary key's commit starts the usual cleanup. Only the reply was lost, so the primary key is
      * committed and the others are rolled back.
-     *
-     * <p>Source: the "undetermined" result of TiDB, after which it must not clean up.
      */
     CLEANUP_AFTER_UNKNOWN_COMMIT,
 
     /**
      * A rollback removes the lock of a key whoever holds it. A late rollback removes a secondary lock of another
      * transaction, which commits without that key.
-     *
-     * <p>Source: the documentation of Redis on distributed locks, about releasing the lock of another client.
      */
     FOREIGN_LOCK_REMOVED,
 
     /**
      * The oracle issues timestamps of a range whose reservation is not yet durable. After a power loss it issues them
      * again, and a transaction reads a snapshot from before an acknowledged commit.
-     *
-     * <p>Source: the Percolator paper, §2.3.
      */
     RANGE_USED_BEFORE_SYNC,
 
     /**
      * Only the newest version of a key is searched for a transaction's commit. The commit of a secondary key is lost,
      * the primary key is written again, and the remaining lock is rolled back instead of forward.
-     *
-     * <p>Source: the Percolator paper, §2.2, on rolling stranded locks forward.
      */
     OLDER_COMMIT_OVERLOOKED
 }

@@ -1,47 +1,34 @@
 package dev.gyre.bench.bugs.twophase;
 
-/**
- * The bugs of {@link TwoPhaseNode}. "R*" is Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed
- * Database Management System", which states the rules that they break.
- */
+/** The bugs of {@link TwoPhaseNode}. */
 public enum TwoPhaseBug {
     /**
      * Recovery restores only the write locks of prepared transactions. A participant restarts while a reader's request
      * to another one is delayed. A writer changes both keys in between, and the reader sees half of its appends.
-     *
-     * <p>Source: R*, where recovery reacquires only update locks, which is safe only if all reads precede the voting.
      */
     READ_LOCKS_NOT_RECOVERED,
 
     /**
      * A transaction is in no table while its commit record is being synced. The disk is slow, a participant inquires,
      * and the coordinator presumes an abort of a transaction that it then acknowledges.
-     *
-     * <p>Source: R*, on inquiries about transactions of which there is no information.
      */
     ABORT_PRESUMED_DURING_SYNC,
 
     /**
      * A participant acknowledges a commit before its record is durable. The coordinator forgets the transaction. After
      * a power loss the participant is in doubt again, and is told to abort.
-     *
-     * <p>Source: R*, on forcing the commit record before the acknowledgment.
      */
     COMMIT_ACKNOWLEDGED_EARLY,
 
     /**
      * The participants are told to commit while the decision is being synced. Only one hears it before the coordinator
      * loses power, and the other is later told to abort.
-     *
-     * <p>Source: R*, on the commit point.
      */
     DECISION_SENT_BEFORE_SYNC,
 
     /**
      * A restarted coordinator continues after the highest number in its log, which has only commits. A participant that
      * is still in doubt takes a new transaction for a duplicate of the old one, and commits the wrong operations.
-     *
-     * <p>Source: R*, which requires that transactions have globally unique names.
      */
     NUMBER_REUSED
 }
