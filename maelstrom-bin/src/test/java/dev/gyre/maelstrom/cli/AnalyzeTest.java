@@ -3,10 +3,13 @@ package dev.gyre.maelstrom.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.maelstrom.fixture.FixtureNode;
+import dev.gyre.maelstrom.report.RunReport;
 import dev.gyre.testsupport.Slow;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -219,7 +222,10 @@ class AnalyzeTest extends CommandLineTest {
         if (fault.equals("DIES")) { // its log and its line are told once
             assertThat(printed).startsWith(out().lines().findFirst().orElseThrow());
         } else {
-            assertThat(out()).isEqualTo(printed);
+            // The steps and the page come from the messages, and are not part of the verdict on the history.
+            var verdict = Stream.of(printed.split("\n\n", -1))
+                    .filter(paragraph -> !paragraph.contains("►") && !paragraph.contains(RunReport.FAILURE));
+            assertThat(out()).isEqualTo(verdict.collect(Collectors.joining("\n\n")));
         }
     }
 

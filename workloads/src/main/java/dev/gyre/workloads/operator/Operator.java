@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 
 /**
  * Sends the administrative requests of one fault to the nodes of one run, in the protocol of
- * {@link dev.gyre.raft.replicated.Admin}.
+ * {@code dev.gyre.raft.replicated.Admin}.
  */
 public final class Operator {
     /** Long enough for an election followed by a change of membership. */

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Requests rescales of the nodes' dataflow job while operations and faults run. It is not a {@link FaultType}: a rescale is over when its reply
+ * Requests rescales of the nodes' dataflow job while operations and faults run. It is not a {@code FaultType}: a rescale is over when its reply
  * arrives. The first request is sent at once, and each further one after a random time from 0 to twice the interval. A request without a
  * reply within the interval has an unknown outcome.
  */
