@@ -52,7 +52,7 @@ public final class ConsoleReport {
         var step = pick.step();
         var lines = new ArrayList<String>();
         var heading = String.format(
-                Locale.ROOT, "%s %-6s%9s  %s", mark(step), "#" + step.number, Text.seconds(step.atNanos), event(step));
+                Locale.ROOT, "%s %-5s %9s  %s", mark(step), "#" + step.number, Text.seconds(step.atNanos), event(step));
         lines.add(fitted(heading, pick.why().isEmpty() ? "" : "  (" + pick.why() + ")"));
         var changes = explanation.changes(step);
         if (!changes.isEmpty() && step.kind != Step.Kind.START) {
