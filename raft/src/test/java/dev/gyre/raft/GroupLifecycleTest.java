@@ -446,6 +446,7 @@ class GroupLifecycleTest {
     @Sweep(weight = Sweep.DEEP)
     @Slow
     void groupsAreAddedStoppedAndDeletedUnderTheNemesis() {
-        Seeds.of(2, 20).forEachInParallel(seed -> new GroupChurnRun().runUnderNemesis(seed));
+        // In the pinned seed, heartbeats of a deleted group reach its successor before the first election.
+        Seeds.of(2, 20).pinned(344779647).forEachInParallel(seed -> new GroupChurnRun().runUnderNemesis(seed));
     }
 }

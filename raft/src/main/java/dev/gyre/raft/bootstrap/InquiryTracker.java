@@ -99,6 +99,11 @@ final class InquiryTracker {
         return !holders.isEmpty();
     }
 
+    /** Returns whether every other node has answered that it has no log. */
+    boolean findsNoLog() {
+        return holders.isEmpty() && answers.keySet().containsAll(contacts);
+    }
+
     boolean hasAnswered(String node) {
         return answers.containsKey(node);
     }

@@ -430,6 +430,9 @@ public final class ParticipationGuard {
         } else if (open.isCofounder()) {
             participate();
             enterFoundingTerm(open.latestTerm());
+        } else if (isOldCopy && identity.id() == null && open.findsNoLog()) {
+            // Nothing has been stored, so the suspicion came from a delayed message of a deleted group of this name.
+            participate();
         } else {
             open.accounted().ifPresent(this::catchUp);
         }
