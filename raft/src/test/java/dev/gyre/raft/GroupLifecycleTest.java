@@ -10,6 +10,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Service;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.simulation.ExtraFault;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.core.simulation.FaultPlan;
 import dev.gyre.core.simulation.Letter;
@@ -448,5 +449,18 @@ class GroupLifecycleTest {
     void groupsAreAddedStoppedAndDeletedUnderTheNemesis() {
         // In the pinned seed, heartbeats of a deleted group reach its successor before the first election.
         Seeds.of(2, 20).pinned(344779647).forEachInParallel(seed -> new GroupChurnRun().runUnderNemesis(seed));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void newGroupElectsALeaderAlthoughHeartbeatsOfADeletedOneStillArrive(long networkSeed) {
+        seed = networkSeed;
+        play(G, run -> {
+            run.inject(new ExtraFault.Reordering(0.6, Duration.ofSeconds(2), Duration.ofSeconds(2)));
+            after(run, 2_000, () -> NODES.forEach(node -> at(node).groups.delete("g")));
+            after(run, 2_100, () -> NODES.forEach(node -> at(node).add(G)));
+        });
+
+        assertThat(hosts.values()).anyMatch(Host::leads);
     }
 }
