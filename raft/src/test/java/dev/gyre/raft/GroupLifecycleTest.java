@@ -452,13 +452,15 @@ class GroupLifecycleTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
     void newGroupElectsALeaderAlthoughHeartbeatsOfADeletedOneStillArrive(long networkSeed) {
         seed = networkSeed;
         play(G, run -> {
             run.inject(new ExtraFault.Reordering(0.6, Duration.ofSeconds(2), Duration.ofSeconds(2)));
-            after(run, 2_000, () -> NODES.forEach(node -> at(node).groups.delete("g")));
-            after(run, 2_100, () -> NODES.forEach(node -> at(node).add(G)));
+            after(run, 2_000, () -> {
+                var deletions = NODES.stream().map(node -> at(node).groups.delete("g"));
+                Promise.all(deletions.toList()).whenDone(all -> after(run, 0, () -> NODES.forEach(node -> at(node).add(G))));
+            });
         });
 
         assertThat(hosts.values()).anyMatch(Host::leads);
