@@ -459,7 +459,8 @@ class GroupLifecycleTest {
             run.inject(new ExtraFault.Reordering(0.6, Duration.ofSeconds(2), Duration.ofSeconds(2)));
             after(run, 2_000, () -> {
                 var deletions = NODES.stream().map(node -> at(node).groups.delete("g"));
-                Promise.all(deletions.toList()).whenDone(all -> after(run, 0, () -> NODES.forEach(node -> at(node).add(G))));
+                Promise.all(deletions.toList())
+                        .whenDone(all -> after(run, 0, () -> NODES.forEach(node -> at(node).add(G))));
             });
         });
 

@@ -431,7 +431,7 @@ public final class ParticipationGuard {
             participate();
             enterFoundingTerm(open.latestTerm());
         } else if (isOldCopy && identity.id() == null && open.findsNoLog()) {
-            // Nothing has been stored, so the suspicion came from a delayed message of a deleted group of this name.
+            // The suspicion came from a late message of a deleted group, which a restarted founder cannot recognize.
             participate();
         } else {
             open.accounted().ifPresent(this::catchUp);
@@ -539,9 +539,15 @@ public final class ParticipationGuard {
      */
     boolean examine(String src, RaftWire.OfGroup message) {
         switch (message) {
+            // What a deleted group knew about this node says nothing about the folder of its successor.
+            case OfLeader ofLeader when isOfDeletedGroup(ofLeader) -> {}
+            case RaftPreVoteReply reply
+            when isOfDeletedGroup(reply) -> {
+                return false;
+            }
             case OfLeader ofLeader -> fromLeader(src, ofLeader);
             case RaftPreVote request -> {
-                checkFloor(src, request.id(), request.floor());
+                checkFloor(src, request.id(), isOfDeletedGroup(request) ? null : request.floor());
                 return request.inquiry() == null && inquiry == null;
             }
             case RaftPreVoteReply reply -> {
@@ -554,6 +560,11 @@ public final class ParticipationGuard {
             default -> {}
         }
         return inquiry == null;
+    }
+
+    /** A group gets its number from its first leader, whose term is later than the one in which it was founded. */
+    private boolean isOfDeletedGroup(Identified message) {
+        return foundedInTerm > 0 && message.id() != null && message.term() <= foundedInTerm;
     }
 
     private void fromLeader(String src, OfLeader message) {
