@@ -76,7 +76,7 @@ class MaelstromTest {
             test -w echo --bin                               | --bin
             tset                                             | Did you mean test?
             challenge                                        | ID
-            challenge 1 --service app.None --class-path src  | src and the workbench's class path
+            challenge 1 --service app.None --class-path src  | app.None
             challenge 1 --service app.None --bin node        | --bin and --service
             challenge 1 --class-path src                     | requires --service
             challenge 3z                                     | Valid values: 1, 2, 3a
