@@ -23,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.SplittableRandom;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -227,8 +226,10 @@ class CompactBodyTest {
     @Test
     void futuresCompleteOnTheEventLoop() throws InterruptedException, ExecutionException {
         var loop = client.eventLoop();
-        var completing = CompletableFuture.supplyAsync(() -> client, loop)
-                .thenCompose(same -> same.call(new Fill(1), TIMEOUT).thenApply(outcome -> Thread.currentThread()));
+        // On the loop, the reply cannot arrive before the callback is attached.
+        var completing = loop.submit(
+                        () -> client.call(new Fill(1), TIMEOUT).thenApply(outcome -> Thread.currentThread()))
+                .get();
         assertThat(completing.get()).isSameAs(loop.submit(Thread::currentThread).get());
     }
 }
