@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -227,9 +228,9 @@ class CompactBodyTest {
     void futuresCompleteOnTheEventLoop() throws InterruptedException, ExecutionException {
         var loop = client.eventLoop();
         // On the loop, the reply cannot arrive before the callback is attached.
-        var completing = loop.submit(
-                        () -> client.call(new Fill(1), TIMEOUT).thenApply(outcome -> Thread.currentThread()))
-                .get();
+        var completing = CompletableFuture.completedFuture(client)
+                .thenComposeAsync(
+                        same -> same.call(new Fill(1), TIMEOUT).thenApply(outcome -> Thread.currentThread()), loop);
         assertThat(completing.get()).isSameAs(loop.submit(Thread::currentThread).get());
     }
 }
