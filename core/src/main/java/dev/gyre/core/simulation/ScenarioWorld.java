@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * The circumstances that a seed has drawn for a scenario.
  *
- * @param script the nodes and the plans. Its other parts are decided while the run goes on, unless it {@code isFixed}.
+ * @param script the nodes and the plans. Its other parts are decided during the run, unless it {@code isFixed}.
  * @param isFixed whether the run follows the script exactly, as while a failure is shrunk
  * @param nemesis the names of the faults that the nemesis injects
  * @param intervalNanos the mean time between two steps of such a fault

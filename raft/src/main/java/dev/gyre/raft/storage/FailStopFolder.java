@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * A folder whose syncs all fail once one has failed. The journal and the logs sync it independently, and a failure
- * that only one of them is told of may have lost the names of the others too.
+ * that is reported to only one of them may have lost the names of the others too.
  */
 final class FailStopFolder implements Storage {
     private final Storage files;

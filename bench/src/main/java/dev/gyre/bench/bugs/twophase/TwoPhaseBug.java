@@ -16,7 +16,7 @@ public enum TwoPhaseBug {
 
     /**
      * A participant acknowledges a commit before its record is durable. The coordinator forgets the transaction. After
-     * a power loss the participant is in doubt again, and is told to abort.
+     * a power loss the participant is in doubt again, and receives an abort.
      */
     COMMIT_ACKNOWLEDGED_EARLY,
 

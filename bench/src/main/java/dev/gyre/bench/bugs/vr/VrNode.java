@@ -27,7 +27,7 @@ public final class VrNode implements Service<Msg, VrNode.Tick> {
     private static final KvCommand.Replies<Msg> REPLIES =
             new KvCommand.Replies<>(Msg.ReadOk::new, new Msg.WriteOk(), new Msg.CasOk());
 
-    /** The number of ticks after which a client is told that the outcome of its operation is unknown. */
+    /** The number of ticks after which an operation is answered with a timeout. */
     private static final int REQUEST_TICKS = 10;
 
     /** The timer of heartbeats and timeouts. */
