@@ -12,9 +12,7 @@ import dev.gyre.raft.engine.Engine;
 import dev.gyre.replica.state.ReplicatedMachine;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
 import java.util.function.DoubleConsumer;
 
 /**
@@ -24,39 +22,17 @@ import java.util.function.DoubleConsumer;
 final class Watches {
     private static final Duration WAIT = Duration.ofSeconds(5);
 
-    /** As many as a node has open proposals. Every batch of events is matched against each of them. */
+    /** As many as a node has open proposals. */
     private static final int MAX_WAITING = 1 << 16;
-
-    private static final class Poll {
-        final String prefix;
-        final boolean isFirst;
-        final Promise<Wire> reply = new Promise<>();
-
-        /** Advances past the events of other topics, which may be discarded while the poll waits. */
-        long after;
-
-        Poll(String prefix, long after, boolean isFirst) {
-            this.isFirst = isFirst;
-            this.prefix = prefix;
-            this.after = after;
-        }
-
-        void complete(Outcome<Wire> outcome) {
-            if (!reply.isDone()) {
-                reply.complete(outcome);
-            }
-        }
-    }
 
     private final NodeContext<?, Runnable> node;
     private final ReplicatedMachine<?, ?, ?> machine;
     private final Engine engine;
     private final Applier applier;
     private final DoubleConsumer gauge;
-    private final SequencedSet<Poll> waiting = new LinkedHashSet<>();
+    private final Polls polls;
     private int openCount;
     private long lastEventIndex;
-    private boolean isWakeUpPending;
 
     Watches(
             NodeContext<?, Runnable> node,
@@ -69,6 +45,7 @@ final class Watches {
         this.engine = engine;
         this.applier = applier;
         this.gauge = gauge;
+        polls = new Polls(this::read, node.signals()::send);
         applier.onChange(this::stateChanged);
     }
 
@@ -82,48 +59,29 @@ final class Watches {
         if (openCount >= MAX_WAITING) {
             return Promises.unavailable(RaftProblem.GROUP_BUSY.problem(MAX_WAITING + " watches are already waiting"));
         }
-        var poll = new Poll(watch.prefix(), watch.after().getAsLong(), watch.isFirst());
+        var poll = new Polls.Poll(watch.prefix(), watch.after().getAsLong(), watch.isFirst());
         long logIndex = applier.summary().logIndex();
         var timeout = node.timers().after(WAIT, () -> expire(poll, isLocal ? logIndex : 0));
         gauge.accept(++openCount);
         poll.reply.whenDone(outcome -> {
             timeout.cancel();
-            waiting.remove(poll);
             gauge.accept(--openCount);
         });
-        look(poll);
+        polls.add(poll);
         return poll.reply;
     }
 
-    private void look(Poll poll) {
-        long after = poll.after;
-        engine.read(() -> machine.events(poll.prefix, after)).map(Attempt::get).whenDone(outcome -> {
-            if (outcome instanceof Outcome.Ok<Wire>(Wire.Events page)
-                    && page.events().isEmpty()
-                    && (!poll.isFirst || page.identity() == 0)
-                    && !poll.reply.isDone()) {
-                poll.after = page.index();
-                waiting.add(poll);
-            } else {
-                poll.complete(outcome);
-            }
-        });
+    private Promise<Polls.Page> read(String prefix, long after) {
+        return engine.read(() -> new Polls.Page(machine.events(prefix, after), machine.summary().index()))
+                .map(Attempt::get);
     }
 
     private void stateChanged() {
         long latest = applier.summary().lastEventIndex();
-        if (latest != lastEventIndex && !waiting.isEmpty() && !isWakeUpPending) {
-            isWakeUpPending = true;
-            node.signals().send(this::wakeUp);
+        if (latest != lastEventIndex) {
+            lastEventIndex = latest;
+            polls.published();
         }
-        lastEventIndex = latest;
-    }
-
-    private void wakeUp() {
-        isWakeUpPending = false;
-        var polls = List.copyOf(waiting);
-        waiting.clear();
-        polls.forEach(this::look);
     }
 
     /**
@@ -131,7 +89,7 @@ final class Watches {
      *
      * @param localLogIndex for a client in this node, the last entry that had been applied when its poll began
      */
-    private void expire(Poll poll, long localLogIndex) {
+    private void expire(Polls.Poll poll, long localLogIndex) {
         // A node that has applied entries, is not a member and gets no further ones is not merely waiting to be added.
         var refusal = engine.refusal()
                 .filter(reason ->
@@ -140,7 +98,7 @@ final class Watches {
             poll.complete(Outcome.of(new RpcError(ErrorCode.ABORT, refusal.get())));
             return;
         }
-        long after = poll.after;
+        long after = polls.positionOf(poll);
         engine.readCurrent(() -> machine.currentEvents(poll.prefix, after))
                 .map(Attempt::get)
                 .whenDone(poll::complete);

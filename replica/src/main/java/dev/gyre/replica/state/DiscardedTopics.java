@@ -1,5 +1,9 @@
 package dev.gyre.replica.state;
 
+import dev.gyre.replica.wire.Binary;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -16,20 +20,53 @@ import java.util.stream.IntStream;
  */
 final class DiscardedTopics {
     private static final int MAX_RANGES = 512;
+    private static final int MIN_RANGES = 32;
+
+    /** Keeps the summary a small part of its history's memory. */
+    private static final int HISTORY_BYTES_PER_RANGE = 2 << 10;
+
+    /** Bounds the size of a range. Longer topics are told apart only by their beginnings. */
+    private static final int MAX_TOPIC_LENGTH = 128;
 
     private record Range(String last, long index) {}
 
     /** Disjoint ranges, by their first topics. */
     private final NavigableMap<String, Range> ranges = new TreeMap<>();
 
-    void add(String topic, long index) {
+    private long unknownIndex;
+    private int maxRanges;
+
+    /** @param unknownIndex the last discarded event whose topic is not known */
+    DiscardedTopics(long unknownIndex, long historyBytes) {
+        this.unknownIndex = unknownIndex;
+        fitTo(historyBytes);
+    }
+
+    /** Adapts the size of this summary to that of its history. */
+    void fitTo(long historyBytes) {
+        maxRanges = Math.clamp(historyBytes / HISTORY_BYTES_PER_RANGE, MIN_RANGES, MAX_RANGES);
+        if (ranges.size() > maxRanges) {
+            mergeNeighbors();
+        }
+    }
+
+    boolean isEmpty() {
+        return ranges.isEmpty();
+    }
+
+    private static String shortened(String topic) {
+        return topic.substring(0, Math.min(topic.length(), MAX_TOPIC_LENGTH));
+    }
+
+    void add(String wholeTopic, long index) {
+        var topic = shortened(wholeTopic);
         var below = ranges.floorEntry(topic);
         if (below != null && below.getValue().last.compareTo(topic) >= 0) {
             ranges.put(below.getKey(), new Range(below.getValue().last, index));
             return;
         }
         ranges.put(topic, new Range(topic, index));
-        if (ranges.size() > MAX_RANGES) {
+        if (ranges.size() > maxRanges) {
             mergeNeighbors();
         }
     }
@@ -40,7 +77,7 @@ final class DiscardedTopics {
         IntStream.range(1, firsts.size())
                 .boxed()
                 .sorted(Comparator.comparingInt(i -> -commonLength(lasts.get(i - 1), firsts.get(i))))
-                .limit(MAX_RANGES / 2)
+                .limit(ranges.size() - maxRanges / 2)
                 .forEach(i -> mergeWithPrevious(firsts.get(i)));
     }
 
@@ -59,7 +96,11 @@ final class DiscardedTopics {
     }
 
     /** Returns whether an event with this prefix, and an index above {@code after}, may have been discarded. */
-    boolean mayInclude(String prefix, long after) {
+    boolean mayInclude(String wholePrefix, long after) {
+        if (after < unknownIndex) {
+            return true;
+        }
+        var prefix = shortened(wholePrefix);
         var below = ranges.lowerEntry(prefix);
         if (below != null && below.getValue().last.compareTo(prefix) >= 0 && below.getValue().index > after) {
             return true;
@@ -67,5 +108,30 @@ final class DiscardedTopics {
         return ranges.tailMap(prefix, true).entrySet().stream()
                 .takeWhile(range -> range.getKey().startsWith(prefix))
                 .anyMatch(range -> range.getValue().index > after);
+    }
+
+    /** Returns the stored form. It is a JSON string in Base64, which both forms of a ledger can hold as an event. */
+    byte[] toJson() {
+        var bytes = Binary.encode(ranges, 1 << 10, (all, out) -> {
+            out.writeLong(unknownIndex);
+            for (var range : all.entrySet()) {
+                Binary.writeText(range.getKey(), out);
+                Binary.writeText(range.getValue().last, out);
+                out.writeLong(range.getValue().index);
+            }
+        });
+        return ('"' + Base64.getEncoder().encodeToString(bytes) + '"').getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** Fills an empty summary with the result of {@link #toJson}. */
+    void load(byte[] json) {
+        var bytes = Base64.getDecoder().decode(Arrays.copyOfRange(json, 1, json.length - 1));
+        unknownIndex = Binary.decode("the summary of discarded events", bytes, in -> {
+            long unknown = in.getLong();
+            while (in.hasRemaining()) {
+                ranges.put(Binary.readText(in), new Range(Binary.readText(in), in.getLong()));
+            }
+            return unknown;
+        });
     }
 }

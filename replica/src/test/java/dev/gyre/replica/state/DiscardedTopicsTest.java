@@ -22,7 +22,7 @@ class DiscardedTopicsTest {
     @Sweep
     void lossIsNeverMissed() {
         SEEDS.forEachRandom(random -> {
-            var summary = new DiscardedTopics();
+            var summary = new DiscardedTopics(0, random.nextInt(2 << 20));
             var topics = Stream.generate(() -> topic(random, 10)).limit(5000).toList();
             for (int index = 0; index < topics.size(); index++) {
                 summary.add(topics.get(index), index + 1);
