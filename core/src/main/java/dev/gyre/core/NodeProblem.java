@@ -73,5 +73,11 @@ public enum NodeProblem implements ProblemCode {
     FOREIGN_ORIGIN,
 
     /** A log entry, a timer or a snapshot has a field that the program seems to have renamed. */
-    FIELD_RENAMED
+    FIELD_RENAMED,
+
+    /** The disk of the node's folder is nearly full. */
+    DISK_FILLING,
+
+    /** The JVM runs classes from an AOT cache that was trained with other jars. */
+    AOT_CACHE_STALE
 }

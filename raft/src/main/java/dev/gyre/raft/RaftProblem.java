@@ -147,5 +147,26 @@ public enum RaftProblem implements ProblemCode {
     SESSION_ENDED,
 
     /** The client of a replica has been closed. */
-    CLIENT_CLOSED
+    CLIENT_CLOSED,
+
+    /** A request names a session that another principal has opened. */
+    SESSION_NOT_OWNED,
+
+    /** A group of that name exists, with another kind. */
+    GROUP_EXISTS,
+
+    /** Some members have yet to delete a group that was dropped. */
+    GROUP_BEING_DELETED,
+
+    /** The node cannot run a group of the catalogue, because its kind is unknown or its machine does not open. */
+    GROUP_NOT_HOSTED,
+
+    /** The node knows no leader of the catalogue of groups. */
+    CATALOGUE_UNAVAILABLE,
+
+    /** The state machine cannot be committed, opened or restored at this node. */
+    MACHINE_FAILED,
+
+    /** The states, sessions and timers of the node's groups fill their share of its memory. */
+    NODE_MEMORY_FULL
 }

@@ -172,13 +172,16 @@ public final class Group<E> implements JoiningReplica<E> {
         var timing = options.settings().timing();
         this.wire = new WireMessages<>(options.group(), options.codec());
         this.metrics = new GroupMetrics(monitoring, shared.isMetered(), options.group(), census.groups());
+        this.health = new GroupHealth(shared.health(), loop.nodeId(), options, loop.nowNanos());
         this.readiness = new Readiness(
                 monitoring,
-                options.group(),
+                health.readiness(),
                 this::read,
                 electionTimeouts(LAG_TIMEOUTS),
                 shared.health().stallTimeoutNanos());
-        this.health = new GroupHealth(shared.health(), loop.nodeId(), options, loop.nowNanos());
+        if (loop.nowNanos() - shared.nodeStartNanos() < shared.health().stallTimeoutNanos()) {
+            readiness.awaitCatchUp(); // it is not known yet whether the group has a log
+        }
         this.leadershipPolicy = new LeadershipPolicy(
                 loop.nodeId(),
                 options.group(),
@@ -222,6 +225,9 @@ public final class Group<E> implements JoiningReplica<E> {
                 state.snapshot().last().index() + state.entries().size(),
                 options.durability().isDurable() ? "in the node's files" : "IN MEMORY: a restart loses the log");
         logWriter.start(storage);
+        if (!state.entries().isEmpty() || state.snapshot().last().index() > 0) {
+            readiness.awaitCatchUp();
+        }
         var core = createCore(storage, state);
         var damageReporter = new DamageReporter(label, shared.monitoring(), name(), storage.damages());
         damageReporter.reportLoss(core.lastIndex(), storage.lacksUpTo());
@@ -790,6 +796,9 @@ public final class Group<E> implements JoiningReplica<E> {
         boolean isSkipped = quiescence.skipsTick();
         checkProgress(parts, isSkipped);
         if (isSkipped) {
+            if (metrics.isExported()) {
+                metrics.updateGauges(status(), true);
+            }
             if (shared.isProbed() && (health.hasService() || applyQueue.isHeld())) {
                 tickTimer.arm(now + GroupHealth.PUBLISH_INTERVAL_NANOS); // neither wakes the group when it changes
             }
@@ -1214,6 +1223,7 @@ public final class Group<E> implements JoiningReplica<E> {
             var parts = running();
             boolean hasRequests = parts.proposals.openCount() > 0 || reads.count() > 0;
             return hasRequests
+                    || (shared.isProbed() && !readiness.isReady())
                     || membershipChanges.isPending()
                     || leadershipPolicy.isTransferring()
                     || !applyQueue.isEmpty()

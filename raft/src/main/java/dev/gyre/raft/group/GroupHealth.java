@@ -2,6 +2,7 @@ package dev.gyre.raft.group;
 
 import dev.gyre.core.Problem;
 import dev.gyre.core.health.Finding;
+import dev.gyre.core.health.GroupReadiness;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.health.Part;
 import dev.gyre.core.health.Section;
@@ -10,6 +11,7 @@ import dev.gyre.core.health.Watch;
 import dev.gyre.raft.RaftOptions;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -32,7 +34,7 @@ final class GroupHealth {
     private static final List<Part> PARTS = List.of(Part.COMMIT, Part.APPLY, Part.SNAPSHOT);
 
     private final Health health;
-    private final String group;
+    private final GroupReadiness readiness;
     private final String label;
     private final String component;
     private final long requestTimeoutNanos;
@@ -52,11 +54,11 @@ final class GroupHealth {
 
     GroupHealth(Health health, String node, RaftOptions<?> options, long nowNanos) {
         this.health = health;
-        this.group = options.group();
+        this.readiness = health.addRaftGroup(options.group());
         this.requestTimeoutNanos = options.proposals().timeout().toNanos();
-        this.label = node + " " + group;
-        this.component = "raft group " + group;
-        this.section = health.addGroup(group);
+        this.label = node + " " + options.group();
+        this.component = readiness.component();
+        this.section = readiness.section();
         this.nextPublishNanos = nowNanos;
         this.commits = section.watch(
                 Part.COMMIT,
@@ -74,6 +76,20 @@ final class GroupHealth {
                 component,
                 seconds -> node + " has been waiting for a snapshot for " + seconds + " s, and its log keeps growing."
                         + " Check the disk, and that the service answers RaftEvent.SnapshotRequested");
+    }
+
+    GroupReadiness readiness() {
+        return readiness;
+    }
+
+    /** See {@link GroupInternals#findingsIfBlocked}. */
+    Optional<List<Problem>> findingsIfBlocked() {
+        return health.host().stalledNanos(Part.THREAD) == 0
+                ? Optional.empty()
+                : Optional.of(Stream.concat(
+                                hostProblems().stream(),
+                                section.findings().stream().map(Finding::problem))
+                        .toList());
     }
 
     Section section() {
@@ -163,6 +179,6 @@ final class GroupHealth {
     }
 
     void stop() {
-        health.removeGroup(group, section);
+        health.removeRaftGroup(readiness);
     }
 }

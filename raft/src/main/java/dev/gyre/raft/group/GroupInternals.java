@@ -41,6 +41,24 @@ public final class GroupInternals {
         return group.groupFindings();
     }
 
+    /** Reports that the group's state machine cannot serve at this node. The node's other groups stay ready. */
+    public void notReady(String component, Problem reason) {
+        group.health().readiness().machineNotReady(component, reason);
+    }
+
+    /** Withdraws the reason that was given to {@link #notReady}. */
+    public void ready(String component) {
+        group.health().readiness().machineReady(component);
+    }
+
+    /**
+     * Returns the findings of the host and the last published ones of the group, if the node's thread has stalled and so
+     * cannot be asked. Any thread may call this.
+     */
+    public Optional<List<Problem>> findingsIfBlocked() {
+        return group.health().findingsIfBlocked();
+    }
+
     /** Makes the problems of the service that uses this group part of the node's health. */
     public void addServiceProblems(Supplier<List<Problem>> problems) {
         group.health().addServiceProblems(problems);

@@ -4,6 +4,7 @@ import dev.gyre.core.Monitoring;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
+import dev.gyre.core.health.GroupReadiness;
 import dev.gyre.raft.RaftProblem;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -18,12 +19,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A node may also hear its leader and yet be unable to serve, for example if its own messages are lost. So it repeats
  * the read from time to time, and the proof lapses if that fails.
+ *
+ * <p>A rolling upgrade must not stop the next node before this one has caught up in all groups that work. So after a
+ * start, the whole node waits for the group, until that has been ready once, or has had no leader for some seconds.
  */
 final class Readiness {
     private static final Problem CATCHING_UP =
             RaftProblem.CATCHING_UP.problem("the node is catching up with the leader, or cannot reach it");
 
     private final Monitoring monitoring;
+    private final GroupReadiness group;
     private final String component;
     private final Supplier<Promise<Long>> read;
     private final long lagMaxNanos;
@@ -46,13 +51,28 @@ final class Readiness {
      * @param lagMaxNanos how far the node may fall behind its leader and still be ready
      * @param proofNanos the time between reads while the node is ready
      */
-    Readiness(Monitoring monitoring, String group, Supplier<Promise<Long>> read, long lagMaxNanos, long proofNanos) {
+    Readiness(
+            Monitoring monitoring,
+            GroupReadiness group,
+            Supplier<Promise<Long>> read,
+            long lagMaxNanos,
+            long proofNanos) {
         this.monitoring = monitoring;
-        this.component = "raft group " + group;
+        this.group = group;
+        this.component = group.component();
         this.read = read;
         this.lagMaxNanos = lagMaxNanos;
         this.proofNanos = proofNanos;
         report(RaftProblem.GROUP_STARTING.problem("the node is reading its log, or waiting to be admitted"));
+    }
+
+    /** Makes the whole node wait until the group has caught up. */
+    void awaitCatchUp() {
+        group.awaitFor(proofNanos);
+    }
+
+    boolean isReady() {
+        return reported == null;
     }
 
     void leaderCommitted(long index) {
@@ -72,6 +92,10 @@ final class Readiness {
         if (obstacle.isPresent() || nowNanos - dueNanos > 0) {
             hasCaughtUp = false;
         }
+        // Once the wait has ended, a late leader must not make all nodes unready at the same time.
+        if (obstacle.isEmpty() && group.isAwaited()) {
+            group.awaitFor(Math.max(proofNanos, lagMaxNanos));
+        }
         if (!hasCaughtUp) {
             report(obstacle.orElse(CATCHING_UP));
         }
@@ -88,6 +112,7 @@ final class Readiness {
         if (hasCaughtUp) {
             dueIndex = 0;
             reported = null;
+            group.awaitFor(0);
             monitoring.ready(component);
         }
     }

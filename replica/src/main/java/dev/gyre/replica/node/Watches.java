@@ -72,7 +72,8 @@ final class Watches {
     }
 
     private Promise<Polls.Page> read(String prefix, long after) {
-        return engine.read(() -> new Polls.Page(machine.events(prefix, after), machine.summary().index()))
+        return engine.read(() -> new Polls.Page(
+                        machine.events(prefix, after), machine.summary().index()))
                 .map(Attempt::get);
     }
 

@@ -28,6 +28,9 @@ final class DiscardedTopics {
     /** Bounds the size of a range. Longer topics are told apart only by their beginnings. */
     private static final int MAX_TOPIC_LENGTH = 128;
 
+    /** The heap that a range with two topics of a usual length takes. */
+    private static final long RANGE_BYTES = 224;
+
     private record Range(String last, long index) {}
 
     /** Disjoint ranges, by their first topics. */
@@ -48,6 +51,10 @@ final class DiscardedTopics {
         if (ranges.size() > maxRanges) {
             mergeNeighbors();
         }
+    }
+
+    long memoryBytes() {
+        return ranges.size() * RANGE_BYTES;
     }
 
     boolean isEmpty() {

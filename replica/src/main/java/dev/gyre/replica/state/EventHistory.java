@@ -39,7 +39,8 @@ final class EventHistory {
     private final List<EventSegment> segments = new ArrayList<>();
     private final boolean isJson;
     private final DiscardedTopics discardedTopics;
-    private long maxBytes;
+    private final long maxBytes;
+    private long maxMemoryBytes = Long.MAX_VALUE;
 
     /** The place of the oldest event. Places count from the beginning of the first segment. */
     private int start;
@@ -85,15 +86,15 @@ final class EventHistory {
         discardExcess();
     }
 
-    /** Changes the limit of {@link #sizeBytes}. The events of the latest index are retained in any case. */
-    void limitTo(long limitBytes) {
-        maxBytes = limitBytes;
-        discardedTopics.fitTo(limitBytes);
+    /** Limits the {@link #memoryBytes}. The events of the latest index are retained in any case. */
+    void limitHeap(long limitBytes) {
+        maxMemoryBytes = limitBytes;
+        discardedTopics.fitTo(Math.min(maxBytes, limitBytes));
         discardExcess();
     }
 
     private void discardExcess() {
-        while (bytes > maxBytes && indexAt(start) != lastIndex()) {
+        while ((bytes > maxBytes || memoryBytes() > maxMemoryBytes) && start < end && indexAt(start) != lastIndex()) {
             discardedIndex = indexAt(start);
             while (indexAt(start) == discardedIndex) {
                 discardOldest();
@@ -206,9 +207,9 @@ final class EventHistory {
         return bytes;
     }
 
-    /** Returns an estimate of the heap that the events take. */
+    /** Returns an estimate of the heap that this history takes. */
     long memoryBytes() {
-        return bytes + (long) (end - start) * EVENT_OBJECT_BYTES;
+        return bytes + (long) (end - start) * EVENT_OBJECT_BYTES + discardedTopics.memoryBytes();
     }
 
     /**
@@ -225,7 +226,9 @@ final class EventHistory {
         return new AbstractList<>() {
             @Override
             public Notice get(int place) {
-                return Objects.checkIndex(place, size) < summary.size() ? summary.get(place) : at(frozen, offset + place);
+                return Objects.checkIndex(place, size) < summary.size()
+                        ? summary.get(place)
+                        : at(frozen, offset + place);
             }
 
             @Override

@@ -28,7 +28,8 @@ class PollsTest {
     private Promise<Polls.Page> read(String prefix, long after) {
         reads++;
         int end = Math.min(events.size(), (int) after + PAGE);
-        var found = events.subList((int) after, end).stream().filter(event -> event.topic().startsWith(prefix));
+        var found = events.subList((int) after, end).stream()
+                .filter(event -> event.topic().startsWith(prefix));
         Wire reply = isOvertaken && prefix.isEmpty() ? new Wire.Done() : new Wire.Events(1, end, found.toList());
         return Promises.ok(new Polls.Page(reply, events.size()));
     }
@@ -53,13 +54,18 @@ class PollsTest {
     }
 
     private static List<String> answered(List<Polls.Poll> all) {
-        return all.stream().filter(poll -> poll.reply.isDone()).map(poll -> poll.prefix).toList();
+        return all.stream()
+                .filter(poll -> poll.reply.isDone())
+                .map(poll -> poll.prefix)
+                .toList();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {100, 10_000})
     void eventIsReadOnceHoweverManyWatchesAreIdle(int count) {
-        var idle = IntStream.range(0, count).mapToObj(i -> watch("idle/" + i + "/")).toList();
+        var idle = IntStream.range(0, count)
+                .mapToObj(i -> watch("idle/" + i + "/"))
+                .toList();
         reads = 0;
         for (int i = 0; i < 50; i++) {
             publish("idle/" + i + "-not");
@@ -86,7 +92,9 @@ class PollsTest {
 
     @Test
     void topicWakesExactlyItsPrefixes() {
-        var all = Stream.of("", "a", "aa", "ab", "aba", "abbz", "abc", "abcd", "b").map(this::watch).toList();
+        var all = Stream.of("", "a", "aa", "ab", "aba", "abbz", "abc", "abcd", "b")
+                .map(this::watch)
+                .toList();
         publish("abc");
         runSteps();
 

@@ -87,7 +87,8 @@ class EventHistoryTest {
             }
             for (var prefix : List.of("", "t1", "t12", "t123", "t1234", "u")) {
                 long after = history.discardedIndex() + random.nextInt(100);
-                var expected = all.stream().filter(event -> event.index() > after && event.topic().startsWith(prefix));
+                var expected = all.stream()
+                        .filter(event -> event.index() > after && event.topic().startsWith(prefix));
                 assertThat(readAll(history, prefix, after)).isEqualTo(expected.toList());
             }
         });
