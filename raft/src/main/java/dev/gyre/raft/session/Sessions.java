@@ -250,8 +250,18 @@ public final class Sessions<A> {
      *     they held
      */
     public List<Long> advanceTo(long newTimeNanos) {
+        return advanceTo(newTimeNanos, Integer.MAX_VALUE);
+    }
+
+    /**
+     * Works like {@link #advanceTo(long)}, but removes at most {@code maxExpired} sessions, so that one entry does not
+     * take long when many clients have gone together. The others stay open until a later call.
+     *
+     * @since 0.4.0
+     */
+    public List<Long> advanceTo(long newTimeNanos, int maxExpired) {
         timeNanos = Math.max(timeNanos, newTimeNanos);
-        return expire();
+        return expire(maxExpired);
     }
 
     /**
@@ -364,7 +374,7 @@ public final class Sessions<A> {
      */
     public List<Long> reconfigure(SessionSettings newSettings) {
         settings = newSettings;
-        return expire();
+        return expire(Integer.MAX_VALUE);
     }
 
     private void use(long id, ClientSession session) {
@@ -372,10 +382,11 @@ public final class Sessions<A> {
         sessions.putLast(id, session);
     }
 
-    private List<Long> expire() {
+    private List<Long> expire(int maxExpired) {
         List<Long> expired = new ArrayList<>();
         var oldest = sessions.firstEntry();
         while (oldest != null
+                && expired.size() < maxExpired
                 && (sessions.size() > settings.maxSessions()
                         || timeNanos - oldest.getValue().lastUsedNanos() > settings.idleTimeoutNanos())) {
             expired.add(oldest.getKey());
@@ -399,6 +410,15 @@ public final class Sessions<A> {
     /** Returns the number of open sessions. */
     public int size() {
         return sessions.size();
+    }
+
+    /**
+     * Returns the length of the result of {@link #toBytes}, without visiting the sessions.
+     *
+     * @since 0.4.0
+     */
+    public long sizeBytes() {
+        return storedBytes;
     }
 
     /** Returns whether a session has been registered and has neither expired nor been closed. */

@@ -126,9 +126,10 @@ final class Batch<C> {
     }
 
     /** Returns the operation for a range of the checked commands. */
-    Entry.Commands entry(int from, int to) {
+    Entry.Commands entry(int from, int to, long owner) {
         return new Entry.Commands(
                 new SessionRequest(request.session(), request.first() + from, request.acknowledged()),
+                owner,
                 request.isOrdered(),
                 version(from, to),
                 request.commands().subList(from, to),

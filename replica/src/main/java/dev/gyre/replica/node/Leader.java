@@ -12,7 +12,9 @@ import dev.gyre.raft.engine.Control;
 import dev.gyre.raft.engine.Engine;
 import dev.gyre.replica.state.Entry;
 import dev.gyre.replica.state.EntryFormat;
+import dev.gyre.replica.wire.Format;
 import dev.gyre.replica.wire.JsonProtocol;
+import dev.gyre.replica.wire.Owner;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +42,7 @@ final class Leader {
     private final HashComparison hashes;
     private final MemberSettings settings;
     private final Stamps stamps;
+    private final Turns turns;
     private final Timer tick;
     private final Timer maintenance;
 
@@ -65,6 +68,7 @@ final class Leader {
         this.hashes = hashes;
         this.settings = settings;
         this.stamps = stamps;
+        turns = new Turns(node, engine.maxEntryBytes(), this::proposeTurn);
         lastHashNanos = node.nowNanos();
         tick = node.timers().after(Duration.ofNanos(MAX_TICK_INTERVAL_NANOS), this::tick);
         maintenance =
@@ -94,7 +98,7 @@ final class Leader {
             }
             int version = census.commonVersion(settings.version());
             return census.outdated().isEmpty()
-                    ? lead(version)
+                    ? Promises.andThen(lead(version), token -> upgrade(census).map(done -> token))
                     : configure(version).map(done -> stamps.term());
         });
     }
@@ -103,6 +107,20 @@ final class Leader {
         stamps.useBinary();
         return propose(new Entry.Lead(settingsWith(version), engine.groupNumber()))
                 .map(done -> applier.summary().fencingToken());
+    }
+
+    /** Switches the group to the current {@link Format}, if every member has reported that it reads it. */
+    private Promise<?> upgrade(Members.Census census) {
+        // A member may have been added while the others were asked.
+        boolean isPossible = census.reports().keySet().containsAll(members.others())
+                && census.reports().values().stream().allMatch(Wire.Report::readsCurrentFormat);
+        return isPossible && stamps.isBinary() && !isCurrent()
+                ? propose(new Entry.Upgrade(Format.CURRENT))
+                : Promises.ok(true);
+    }
+
+    private boolean isCurrent() {
+        return applier.summary().isCurrent();
     }
 
     /** Starts the periodic work, once the leader has been {@linkplain #prepare prepared}. */
@@ -120,7 +138,20 @@ final class Leader {
 
     /** Stamps and proposes an entry, and returns a promise of its answer. */
     Promise<Wire> propose(Entry.Operation operation) {
+        turns.flush(); // a session must not be closed ahead of its commands
         return applier.propose(stamps.stamp(operation));
+    }
+
+    Promise<Wire> open(Wire.Open request) {
+        return propose(new Entry.Open(ownerOf(request)));
+    }
+
+    Promise<Wire> close(Wire.Close request) {
+        return propose(new Entry.Close(request.session(), ownerOf(request)));
+    }
+
+    private long ownerOf(Wire.OfSession request) {
+        return isCurrent() ? request.owner() : Owner.NONE;
     }
 
     /** Proposes a step of a restore, which only members that can read binary entries have agreed to. */
@@ -137,7 +168,7 @@ final class Leader {
         if (!stamps.isBinary()) {
             return JsonProtocol.eachAlone(request, (sequence, command) -> {
                 int place = (int) (sequence - request.first());
-                return proposeJson(batch.entry(place, place + 1));
+                return proposeJson(batch.entry(place, place + 1, Owner.NONE));
             });
         }
         var parts = new ArrayList<Promise<Wire>>(1);
@@ -150,11 +181,18 @@ final class Leader {
             while (to < commands.size() && ((room -= commands.get(to).sizeBytes()) >= 0 || to == from)) {
                 to++;
             }
-            parts.add(propose(batch.entry(from, to)));
+            var part = batch.entry(from, to, ownerOf(request));
+            parts.add(isCurrent() ? turns.add(part) : propose(part));
             counts.add(to - from);
             from = to;
         } while (from < commands.size());
         return parts.size() == 1 ? parts.getFirst() : JsonProtocol.combine(parts, counts);
+    }
+
+    private Promise<Wire> proposeTurn(Entry.Turn turn) {
+        return isServing
+                ? applier.propose(stamps.stamp(turn))
+                : Promises.unavailable(RaftProblem.NOT_LEADER.problem("the leadership has ended"));
     }
 
     private Promise<Wire> proposeJson(Entry.Commands command) {
@@ -199,7 +237,7 @@ final class Leader {
         if (summary.sessionTimeoutNanos() != settings.sessionTimeout().toNanos()) {
             configure(summary.version());
         }
-        if (!stamps.isBinary() || settings.version() > summary.version()) {
+        if (!isCurrent() || settings.version() > summary.version()) {
             activate();
         }
         if (summary.index() > lastHashIndex
@@ -237,6 +275,7 @@ final class Leader {
                     } else if (version > applier.summary().version()) {
                         activated = configure(version);
                     }
+                    activated = Promises.andThen(activated, done -> upgrade(census));
                 }
                 return activated.map(done -> obstacleIn(census, version));
             });

@@ -30,7 +30,9 @@ import dev.gyre.replica.state.Entry;
 import dev.gyre.replica.state.MachineStorage;
 import dev.gyre.replica.state.Program;
 import dev.gyre.replica.state.ReplicatedMachine;
+import dev.gyre.replica.wire.Format;
 import dev.gyre.replica.wire.JsonProtocol;
+import dev.gyre.replica.wire.Owner;
 import dev.gyre.replica.wire.Wire;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -199,7 +201,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
     /** Serves a request of a client in this node. The callbacks of the promise must not throw. */
     public Promise<Wire> serveLocally(Wire.Request request) {
         try {
-            return serve(request, Origin.LOCAL);
+            return serve(request instanceof Wire.Open open ? open.from(Owner.NODE) : request, Origin.LOCAL);
         } catch (RpcError refusal) {
             return Promise.of(Outcome.of(refusal));
         }
@@ -233,9 +235,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
             case Wire.Submit submit -> submit(admission.batch(submit), mayForward);
             case Wire.Query query -> query(admission.decode(query.command()));
             case Wire.Watch watch -> watches.serve(watch, origin == Origin.LOCAL);
-            case Wire.Open open -> leadership.serve(open, mayForward, leader -> leader.propose(new Entry.Open()));
-            case Wire.Close close ->
-                leadership.serve(close, mayForward, leader -> leader.propose(new Entry.Close(close.session())));
+            case Wire.Open open -> leadership.serve(open, mayForward, leader -> leader.open(open));
+            case Wire.Close close -> leadership.serve(close, mayForward, leader -> leader.close(close));
             case Wire.Step step -> leadership.serve(step, mayForward, leader -> leader.restore(step.control()));
             case Wire.Probe probe -> Promises.ok(recovery.report(settings.version()));
             case Wire.Refuse refuse -> recovery.refuse(refuse, mayForward);
@@ -278,6 +279,11 @@ public final class Member<C, R, S extends Machine<C, R>> {
     /** Returns the name of the group in requests. */
     public String address() {
         return address;
+    }
+
+    /** Returns whether this member knows that the group has switched to the current {@link Format}. */
+    public boolean isCurrent() {
+        return applier.summary().isCurrent();
     }
 
     public RaftService<?> raft() {

@@ -2,6 +2,7 @@ package dev.gyre.replica.state;
 
 import dev.gyre.replica.wire.Binary;
 import dev.gyre.replica.wire.Call;
+import dev.gyre.replica.wire.Format;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,6 +15,9 @@ import java.util.TreeSet;
 final class Counters {
     /** Whether the group has had a {@linkplain Entry binary entry}. */
     boolean isBinary;
+
+    /** The {@link Format} of the group. It follows from the form of the stored ledger, and is not stored here. */
+    int format = Format.BASE;
 
     /** The identity of the group, or 0 before its first entry. */
     long group;
@@ -39,6 +43,11 @@ final class Counters {
 
     /** The sessions of a restored state whose end has not been reported to the machine yet. */
     final List<Long> endedSessions = new ArrayList<>();
+
+    /** Returns whether every member reads the forms, and follows the rules, of this release. */
+    boolean isCurrent() {
+        return format >= Format.CURRENT;
+    }
 
     /** Returns whether a call that the group has decided to refuse was left out. */
     boolean hasRefused(Call call) {

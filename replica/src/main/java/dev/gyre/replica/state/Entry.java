@@ -4,6 +4,8 @@ import dev.gyre.raft.engine.Control;
 import dev.gyre.raft.session.SessionRequest;
 import dev.gyre.replica.wire.Call;
 import dev.gyre.replica.wire.Command;
+import dev.gyre.replica.wire.Format;
+import dev.gyre.replica.wire.Owner;
 import dev.gyre.replica.wire.Wire;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,15 +31,16 @@ public record Entry(
     /** Does nothing else. */
     public record Tick() implements Operation {}
 
-    /** Opens a session. */
-    public record Open() implements Operation {}
+    /** Opens a session for an {@link Owner}. */
+    public record Open(long owner) implements Operation {}
 
-    /** Closes a session. */
-    public record Close(long session) implements Operation {}
+    /** Closes a session, unless it has another {@link Owner}. */
+    public record Close(long session, long owner) implements Operation {}
 
     /**
      * Applies consecutive commands of a session, as {@link Wire.Submit} describes them. An entry in JSON has one.
      *
+     * @param owner the {@link Owner} that has sent them, which is stored only within a {@link Turn}
      * @param version the program version that they need
      * @param decoded at the leader, the commands as it has decoded them to check them; otherwise empty. Each is taken
      *     out when it is applied, because the machine may change it.
@@ -45,10 +48,18 @@ public record Entry(
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     public record Commands(
             SessionRequest first,
+            long owner,
             boolean isOrdered,
             int version,
             List<Command> commands,
-            @Nullable Object[] decoded) implements Operation {}
+            @Nullable Object[] decoded)
+            implements Operation {}
+
+    /** Applies the commands of several requests, which the leader has received in one turn. Since format 18. */
+    public record Turn(List<Commands> requests) implements Operation {}
+
+    /** Switches the group to a {@link Format} that every member has reported. */
+    public record Upgrade(int format) implements Operation {}
 
     /** Raises the active program version, and sets the session timeout. */
     public record Configure(int version, long sessionTimeoutNanos) implements Operation {}

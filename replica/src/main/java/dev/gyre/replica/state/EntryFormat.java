@@ -11,9 +11,11 @@ import dev.gyre.replica.wire.Binary;
 import dev.gyre.replica.wire.Call;
 import dev.gyre.replica.wire.Command;
 import dev.gyre.replica.wire.JsonProtocol;
+import dev.gyre.replica.wire.Owner;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -23,6 +25,13 @@ import java.util.List;
 public final class EntryFormat implements EntryCodec<Entry> {
     /** The maximum size of an entry, excluding the {@linkplain Command#sizeBytes size} of its commands. */
     public static final int OVERHEAD_BYTES = 1 + 4 * Long.BYTES + 1 + 3 * Long.BYTES + 1 + 2 * Integer.BYTES;
+
+    /** The size of an {@link Entry.Turn}, excluding the {@linkplain #sizeInTurn size} of its requests. */
+    public static final int TURN_OVERHEAD_BYTES = 1 + 4 * Long.BYTES + 1;
+
+    // The flags of a request in a turn.
+    private static final int ORDERED = 1;
+    private static final int OWNED = 2;
 
     private static final byte BINARY = 2;
     private static final Object[] NOT_DECODED = {};
@@ -75,6 +84,11 @@ public final class EntryFormat implements EntryCodec<Entry> {
             for (var command : batch.commands()) {
                 size += command.sizeBytes();
             }
+        } else if (entry.operation() instanceof Entry.Turn(var requests)) {
+            size = TURN_OVERHEAD_BYTES;
+            for (var request : requests) {
+                size += sizeInTurn(request);
+            }
         }
         return Binary.encode(entry, size, EntryFormat::writeEntry);
     }
@@ -102,11 +116,25 @@ public final class EntryFormat implements EntryCodec<Entry> {
         out.writeLong(entry.wallClockMicros());
         switch (entry.operation()) {
             case Entry.Tick() -> out.writeByte('T');
-            case Entry.Open() -> out.writeByte('O');
+            case Entry.Open(long owner) -> {
+                out.writeByte('O');
+                writeOwner(owner, out);
+            }
+            case Entry.Upgrade(int format) -> {
+                out.writeByte('U');
+                out.writeInt(format);
+            }
+            case Entry.Turn(var requests) -> {
+                out.writeByte('M');
+                for (var request : requests) {
+                    writeInTurn(request, out);
+                }
+            }
             case Entry.Hash() -> out.writeByte('H');
-            case Entry.Close(long session) -> {
+            case Entry.Close(long session, long owner) -> {
                 out.writeByte('X');
                 out.writeLong(session);
+                writeOwner(owner, out);
             }
             case Entry.Commands batch -> {
                 out.writeByte('C');
@@ -138,6 +166,60 @@ public final class EntryFormat implements EntryCodec<Entry> {
         }
     }
 
+    private static void writeOwner(long owner, DataOutput out) throws IOException {
+        if (owner != Owner.NONE) {
+            out.writeLong(owner);
+        }
+    }
+
+    private static long readLastOwner(ByteBuffer in) {
+        return in.hasRemaining() ? in.getLong() : Owner.NONE;
+    }
+
+    /** Returns the size that a request takes at most in an {@link Entry.Turn}. */
+    public static int sizeInTurn(Entry.Commands request) {
+        var first = request.first();
+        int size = 1
+                + Long.BYTES
+                + Binary.varLongBytes(first.sequence())
+                + Binary.varLongBytes(first.sequence() - first.acknowledged())
+                + (request.owner() == Owner.NONE ? 0 : Long.BYTES)
+                + Binary.varLongBytes(request.version())
+                + Integer.BYTES;
+        for (var command : request.commands()) {
+            size += command.sizeBytes();
+        }
+        return size;
+    }
+
+    private static void writeInTurn(Entry.Commands request, DataOutput out) throws IOException {
+        var first = request.first();
+        out.writeByte((request.isOrdered() ? ORDERED : 0) | (request.owner() == Owner.NONE ? 0 : OWNED));
+        out.writeLong(first.session());
+        Binary.writeVarLong(first.sequence(), out);
+        Binary.writeVarLong(first.sequence() - first.acknowledged(), out);
+        writeOwner(request.owner(), out);
+        Binary.writeVarLong(request.version(), out);
+        Binary.writeList(request.commands(), Command::write, out);
+    }
+
+    private static Entry.Turn readTurn(ByteBuffer in) {
+        var requests = new ArrayList<Entry.Commands>();
+        while (in.hasRemaining()) {
+            int flags = in.get();
+            long session = in.getLong();
+            long sequence = Binary.readVarLong(in);
+            requests.add(new Entry.Commands(
+                    new SessionRequest(session, sequence, sequence - Binary.readVarLong(in)),
+                    (flags & OWNED) == 0 ? Owner.NONE : in.getLong(),
+                    (flags & ORDERED) != 0,
+                    (int) Binary.readVarLong(in),
+                    Binary.readList(Command::read, in),
+                    NOT_DECODED));
+        }
+        return new Entry.Turn(requests);
+    }
+
     private static void writeSettings(Entry.Configure settings, DataOutput out) throws IOException {
         out.writeInt(settings.version());
         out.writeLong(settings.sessionTimeoutNanos());
@@ -151,12 +233,15 @@ public final class EntryFormat implements EntryCodec<Entry> {
         byte tag = in.get();
         return switch (tag) {
             case 'T' -> new Entry.Tick();
-            case 'O' -> new Entry.Open();
+            case 'O' -> new Entry.Open(readLastOwner(in));
+            case 'U' -> new Entry.Upgrade(in.getInt());
+            case 'M' -> readTurn(in);
             case 'H' -> new Entry.Hash();
-            case 'X' -> new Entry.Close(in.getLong());
+            case 'X' -> new Entry.Close(in.getLong(), readLastOwner(in));
             case 'C' ->
                 new Entry.Commands(
                         new SessionRequest(in.getLong(), in.getLong(), in.getLong()),
+                        Owner.NONE,
                         in.get() != 0,
                         in.getInt(),
                         Binary.readList(Command::read, in),
@@ -173,9 +258,9 @@ public final class EntryFormat implements EntryCodec<Entry> {
     private JsonOperation toJson(Entry.Operation operation) {
         return switch (operation) {
             case Entry.Tick() -> new JsonOperation.Tick();
-            case Entry.Open() -> new JsonOperation.Open();
+            case Entry.Open open -> new JsonOperation.Open();
             case Entry.Hash() -> new JsonOperation.Hash();
-            case Entry.Close(long session) -> new JsonOperation.Close(session);
+            case Entry.Close(long session, long owner) -> new JsonOperation.Close(session);
             case Entry.Configure(int version, long timeout) -> new JsonOperation.Configure(version, timeout);
             case Entry.Commands one
             when one.commands().getFirst() instanceof Command.Sent(var bytes) ->
@@ -187,13 +272,14 @@ public final class EntryFormat implements EntryCodec<Entry> {
     private Entry.Operation fromJson(JsonOperation operation) {
         return switch (operation) {
             case JsonOperation.Tick() -> new Entry.Tick();
-            case JsonOperation.Open() -> new Entry.Open();
+            case JsonOperation.Open() -> new Entry.Open(Owner.NONE);
             case JsonOperation.Hash() -> new Entry.Hash();
-            case JsonOperation.Close(long session) -> new Entry.Close(session);
+            case JsonOperation.Close(long session) -> new Entry.Close(session, Owner.NONE);
             case JsonOperation.Configure(int version, long timeout) -> new Entry.Configure(version, timeout);
             case JsonOperation.OneCommand(var request, int version, var command) ->
                 new Entry.Commands(
                         request,
+                        Owner.NONE,
                         false,
                         version,
                         List.of(new Command.Sent(JsonProtocol.extract(command, commands))),

@@ -1,5 +1,6 @@
 package dev.gyre.replica.state;
 
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.raft.session.SessionOutcome;
 import dev.gyre.raft.session.SessionRequest;
 import dev.gyre.raft.session.SessionSettings;
@@ -7,8 +8,10 @@ import dev.gyre.raft.session.Sessions;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.wire.Answer;
 import dev.gyre.replica.wire.Binary;
+import dev.gyre.replica.wire.Format;
 import dev.gyre.replica.wire.JsonProtocol;
 import dev.gyre.replica.wire.Notice;
+import dev.gyre.replica.wire.Owner;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutput;
 import java.io.DataOutputStream;
@@ -17,7 +20,9 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +36,9 @@ final class Ledger {
     /** The number of sessions beyond which the longest idle one is evicted. */
     static final int MAX_SESSIONS = 10_000;
 
+    /** The number of sessions that expire with one entry, each of which may cost a call of the machine. */
+    private static final int MAX_EXPIRED = 128;
+
     private static final int MAX_ANSWER_BYTES = 1 << 16;
     private static final long DEFAULT_SESSION_TIMEOUT_NANOS =
             Duration.ofHours(1).toNanos();
@@ -41,6 +49,10 @@ final class Ledger {
     final Counters counters = new Counters();
     private final Settings settings;
     private Sessions<Answer> sessions;
+
+    /** The {@link Owner} of each open session that has one. */
+    private final NavigableMap<Long, Long> owners = new TreeMap<>();
+
     private TimerTable timers = new TimerTable();
     private EventHistory events;
 
@@ -75,6 +87,15 @@ final class Ledger {
         return sessions;
     }
 
+    NavigableMap<Long, Long> owners() {
+        return owners;
+    }
+
+    /** Returns the stored size of the sessions, without visiting them. */
+    long sessionBytes() {
+        return sessions.sizeBytes() + 2L * Long.BYTES * owners.size();
+    }
+
     TimerTable timers() {
         return timers;
     }
@@ -92,13 +113,45 @@ final class Ledger {
     /** Advances the time, and returns the sessions that expire. */
     List<Long> advanceTo(long timeNanos) {
         record('T', timeNanos, Ledger::writeLong);
-        return sessions.advanceTo(timeNanos);
+        return disown(sessions.advanceTo(timeNanos, counters.isCurrent() ? MAX_EXPIRED : Integer.MAX_VALUE));
+    }
+
+    private List<Long> disown(List<Long> ended) {
+        ended.forEach(owners::remove);
+        return ended;
+    }
+
+    /** Switches to a format. This cannot be recorded as a change. */
+    void upgrade(int format) {
+        if (format > Format.CURRENT) {
+            throw new InvariantViolation("the group uses format " + format + ", but this node reads only those up to "
+                    + Format.CURRENT + ": upgrade Gyre at this node");
+        }
+        forgetChanges();
+        counters.format = Math.max(counters.format, format);
+    }
+
+    /** Returns whether an {@link Owner} may use a session. An open session that has no owner yet gets this one. */
+    boolean claim(long session, long owner) {
+        if (owner == Owner.NONE || !sessions.isOpen(session)) {
+            return true;
+        }
+        var known = owners.putIfAbsent(session, owner);
+        if (known == null) {
+            record('P', owner, (value, out) -> {
+                out.writeLong(session);
+                out.writeLong(value);
+            });
+        }
+        return known == null || known == owner;
     }
 
     /** Sets the session timeout, and returns the sessions that expire. */
     List<Long> setSessionTimeout(long nanos) {
         record('S', nanos, Ledger::writeLong);
-        return sessions.reconfigure(sessionSettings(nanos));
+        return counters.isCurrent() && nanos == sessions.settings().idleTimeoutNanos()
+                ? List.of()
+                : disown(sessions.reconfigure(sessionSettings(nanos)));
     }
 
     /** Opens a session, and returns whether there was room for it. */
@@ -110,6 +163,7 @@ final class Ledger {
 
     boolean close(long session) {
         record('X', session, Ledger::writeLong);
+        owners.remove(session);
         return sessions.close(session);
     }
 
@@ -167,6 +221,7 @@ final class Ledger {
         forgetChanges();
         counters.index = index;
         counters.restoredIndex = index;
+        owners.clear();
         sessions = new Sessions<>(sessions.settings(), answers());
         sessions.advanceTo(timeNanos);
         events = history(index);
@@ -216,6 +271,7 @@ final class Ledger {
                 case 'S' -> setSessionTimeout(in.getLong());
                 case 'O' -> open(in.getLong());
                 case 'X' -> close(in.getLong());
+                case 'P' -> claim(in.getLong(), in.getLong());
                 case 'K' -> keepAlive(in.getLong());
                 case 'C' -> {
                     var request = new SessionRequest(in.getLong(), in.getLong(), in.getLong());

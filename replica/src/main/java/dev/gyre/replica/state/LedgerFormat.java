@@ -5,6 +5,7 @@ import dev.gyre.replica.Encoded;
 import dev.gyre.replica.Published;
 import dev.gyre.replica.wire.Binary;
 import dev.gyre.replica.wire.Call;
+import dev.gyre.replica.wire.Format;
 import dev.gyre.replica.wire.JsonProtocol;
 import dev.gyre.replica.wire.Notice;
 import java.io.DataOutput;
@@ -17,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The stored forms of a whole {@link Ledger}. It is JSON for as long as the group's {@linkplain Entry entries} are. The
  * binary form is the byte 2, the counters, the sessions, the index of the last discarded event, the timers and the events.
+ * From format 18 on, the first byte is 3, and the owners of the sessions follow.
  */
 final class LedgerFormat {
     private static final int JSON = 1;
     private static final byte BINARY = 2;
+    private static final byte CURRENT = 3;
 
     private static final class Lazy {
         static final JsonRecords<Stored> STORED = JsonRecords.of(Stored.class);
@@ -56,28 +59,47 @@ final class LedgerFormat {
     }
 
     private static void write(Ledger ledger, DataOutput out) throws IOException {
-        out.writeByte(BINARY);
+        out.writeByte(ledger.counters.isCurrent() ? CURRENT : BINARY);
         ledger.counters.write(out);
         Binary.writeBytes(ledger.sessions().toBytes(), out);
         out.writeLong(ledger.events().discardedIndex());
         Binary.writeList(ledger.timers().toList(), TimerTable.Pending::write, out);
         Binary.writeList(ledger.events().toList(), Notice::write, out);
+        if (ledger.counters.isCurrent()) {
+            Binary.writeList(
+                    ledger.owners().entrySet(),
+                    (owned, to) -> {
+                        to.writeLong(owned.getKey());
+                        to.writeLong(owned.getValue());
+                    },
+                    out);
+        }
     }
 
     private static Ledger read(ByteBuffer in, Ledger.Settings settings) {
-        requireFormat(in.get(), BINARY);
+        byte form = in.get();
         var ledger = new Ledger(settings);
+        if (form == CURRENT) {
+            ledger.upgrade(Format.CURRENT);
+        } else {
+            requireFormat(form, BINARY);
+        }
         ledger.counters.read(in);
         ledger.load(Binary.readBytes(in), in.getLong());
         Binary.readList(TimerTable.Pending::read, in).forEach(ledger::schedule);
         Binary.readList(Notice::read, in).forEach(ledger::publish);
+        if (form == CURRENT) {
+            for (int count = in.getInt(); count > 0; count--) {
+                ledger.claim(in.getLong(), in.getLong());
+            }
+        }
         return ledger;
     }
 
     private static void requireFormat(int found, int expected) {
         if (found != expected) {
             throw new IllegalArgumentException("the replica's metadata has format " + found
-                    + ", but this version of Gyre reads only those up to " + BINARY + ": upgrade Gyre at this node");
+                    + ", but this version of Gyre reads only those up to " + CURRENT + ": upgrade Gyre at this node");
         }
     }
 

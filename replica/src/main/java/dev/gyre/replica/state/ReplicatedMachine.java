@@ -17,6 +17,7 @@ import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.wire.Answer;
 import dev.gyre.replica.wire.Call;
 import dev.gyre.replica.wire.Command;
+import dev.gyre.replica.wire.Owner;
 import dev.gyre.replica.wire.Wire;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -91,6 +92,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         long nextExpiryNanos = observesSessions && counters.isBinary ? sessions.nextExpiryNanos() : Long.MAX_VALUE;
         return new Summary(
                 counters.isBinary,
+                counters.isCurrent(),
                 counters.group,
                 logIndex,
                 counters.index,
@@ -156,8 +158,23 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         calls.endSessions(expired);
         return switch (entry.operation()) {
             case Entry.Commands batch -> new Outcome.Ok<>(new Wire.Answers(submit(batch, calls)));
-            case Entry.Open() -> open(calls);
-            case Entry.Close(long session) -> {
+            case Entry.Turn(var requests) -> {
+                var replies = new ArrayList<Wire.Answers>(requests.size());
+                for (var request : requests) {
+                    replies.add(new Wire.Answers(submit(request, calls)));
+                }
+                yield new Outcome.Ok<>(new Wire.TurnAnswers(replies));
+            }
+            case Entry.Upgrade(int format) -> {
+                ledger.upgrade(format);
+                yield done();
+            }
+            case Entry.Open(long owner) -> open(owner, calls);
+            case Entry.Close(long session, long owner) -> {
+                if (!ledger.claim(session, owner)) {
+                    // A follower would take an error reply for the denial of its own access.
+                    yield new Outcome.Ok<>(Wire.Answers.of(Answer.Rejected.by(Owner.denial(session))));
+                }
                 close(session, calls);
                 yield done();
             }
@@ -191,7 +208,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         }
     }
 
-    private Outcome<Wire> open(Calls<C, R> calls) {
+    private Outcome<Wire> open(long owner, Calls<C, R> calls) {
         var counters = ledger.counters;
         // The base keeps a client of a deleted group from continuing somebody else's session in its successor. The time
         // of day does the same for a group that has gone back to an old copy of itself.
@@ -205,7 +222,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
             }
         }
         long timeoutNanos = ledger.sessions().settings().idleTimeoutNanos();
-        return ledger.open(session)
+        return ledger.open(session) && ledger.claim(session, owner)
                 ? new Outcome.Ok<>(
                         new Wire.Opened(session, observesSessions ? timeoutNanos / KEEP_ALIVES_PER_TIMEOUT : 0))
                 : unavailable(RaftProblem.SESSIONS_FULL.problem("there is no room for another session (the limit is "
@@ -215,6 +232,9 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     private List<Answer> submit(Entry.Commands batch, Calls<C, R> calls) {
         var first = batch.first();
         int count = batch.commands().size();
+        if (!ledger.claim(first.session(), batch.owner())) {
+            return Collections.nCopies(Math.max(1, count), Answer.Rejected.by(Owner.denial(first.session())));
+        }
         if (count == 0 || (batch.isOrdered() && ledger.sessions().isAhead(first))) {
             return ledger.keepAlive(first.session())
                     ? Collections.nCopies(count, new Answer.Postponed(false))

@@ -1,11 +1,13 @@
 package dev.gyre.replica.state;
 
+import dev.gyre.replica.wire.Format;
 import java.util.Optional;
 
 /**
  * What the node's thread needs to know about a state that another thread may be changing.
  *
  * @param isBinary whether the group has had a {@linkplain Entry binary entry}
+ * @param isCurrent whether the group has switched to the current {@link Format}
  * @param group the identity of the group, or 0 before its first entry
  * @param logIndex the last entry that has been applied completely
  * @param index the index of the last command
@@ -18,6 +20,7 @@ import java.util.Optional;
  */
 public record Summary(
         boolean isBinary,
+        boolean isCurrent,
         long group,
         long logIndex,
         long index,

@@ -30,7 +30,15 @@ public sealed interface Answer {
     }
 
     /** A final error of this copy, which says nothing about earlier ones. */
-    record Rejected(int code, String text) implements Answer {}
+    record Rejected(int code, String text) implements Answer {
+        public static Rejected by(RpcError error) {
+            return new Rejected(error.code().value(), ProblemTag.write(error, Integer.MAX_VALUE));
+        }
+
+        public RpcError toError() {
+            return new Refused(code, text).toError();
+        }
+    }
 
     /**
      * A copy that was not applied, and has to be sent again.

@@ -18,6 +18,11 @@ final class Forms {
 
     static final class OfSubmit implements ForClients<Wire.Submit> {
         @Override
+        public boolean fits(Wire.Submit submit) {
+            return submit.sender() == null;
+        }
+
+        @Override
         public void write(Wire.Submit submit, DataOutput out) throws IOException {
             Binary.writeText(submit.group(), out);
             out.writeLong(submit.session());

@@ -168,9 +168,7 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
                     when error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE) ->
                         answers.addAll(Collections.nCopies(counts.get(i), new Answer.Postponed(true)));
                     case Outcome.Failed<Wire>(var error) ->
-                        answers.addAll(Collections.nCopies(
-                                counts.get(i),
-                                new Answer.Rejected(error.code().value(), ProblemTag.write(error, Integer.MAX_VALUE))));
+                        answers.addAll(Collections.nCopies(counts.get(i), Answer.Rejected.by(error)));
                     case Outcome.Unknown<Wire> unknown -> {
                         return Promise.of(unknown);
                     }
@@ -186,7 +184,8 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
             case ReplicaProtocol.CloseSessionOk() -> new Wire.Done();
             case ReplicaProtocol.WatchOk(long index, var events) ->
                 new Wire.Events(0, index, events.stream().map(this::toNotice).toList());
-            case ReplicaProtocol.ProgramVersionOk(int version) -> new Wire.Report(version, 0, Optional.empty(), false);
+            case ReplicaProtocol.ProgramVersionOk(int version) ->
+                new Wire.Report(version, 0, Optional.empty(), false, null);
             default -> Wire.Answers.of(toAnswer(reply));
         };
     }

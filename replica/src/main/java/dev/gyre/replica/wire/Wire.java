@@ -9,8 +9,10 @@ import dev.gyre.raft.engine.Control;
 import dev.gyre.raft.session.SessionRequest;
 import dev.gyre.replica.ReplicaProtocol;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages between Java clients and members, and among members. Any member serves every request, and forwards to
@@ -27,10 +29,43 @@ public sealed interface Wire extends Envelope {
         String group();
     }
 
+    /** A request that opens, uses or closes a session. */
+    sealed interface OfSession extends Request {
+        /** Returns the {@link Owner} for which a member forwards the request. A value from a client is overwritten. */
+        @Nullable Long sender();
+
+        /** Returns the sender, or {@link Owner#NONE}. */
+        default long owner() {
+            return Objects.requireNonNullElse(sender(), Owner.NONE);
+        }
+
+        /** Returns this request with another sender. */
+        default OfSession from(long owner) {
+            Long sender = owner == Owner.NONE ? null : owner;
+            return switch (this) {
+                case Open open -> new Open(open.group, sender);
+                case Close close -> new Close(close.group, close.session, sender);
+                case Submit submit ->
+                    new Submit(
+                            submit.group,
+                            submit.session,
+                            submit.first,
+                            submit.acknowledged,
+                            submit.isOrdered,
+                            submit.commands,
+                            sender);
+            };
+        }
+    }
+
     /** Opens a session. The reply is an {@link Opened}. */
     @Requires(Role.WRITE)
     @JsonTypeName("replica_open")
-    record Open(String group) implements Request {}
+    record Open(String group, @Nullable Long sender) implements OfSession {
+        public Open(String group) {
+            this(group, null);
+        }
+    }
 
     /**
      * A new session.
@@ -43,7 +78,11 @@ public sealed interface Wire extends Envelope {
     /** Closes a session. The reply is a {@link Done}. */
     @Requires(Role.WRITE)
     @JsonTypeName("replica_close")
-    record Close(String group, long session) implements Request {}
+    record Close(String group, long session, @Nullable Long sender) implements OfSession {
+        public Close(String group, long session) {
+            this(group, session, null);
+        }
+    }
 
     /** Confirms a request that has no result. */
     @JsonTypeName("replica_done")
@@ -51,7 +90,7 @@ public sealed interface Wire extends Envelope {
 
     /**
      * Applies consecutive commands of a session. The reply is an {@link Answers} with one answer each. A request without
-     * commands keeps the session alive, and gets an answer only if that has ended.
+     * commands keeps the session alive, and gets an answer only if that has ended or belongs to somebody else.
      *
      * @param first the number of the first command
      * @param acknowledged the number up to which the client needs no answers, and will send no retries
@@ -60,8 +99,20 @@ public sealed interface Wire extends Envelope {
     @Requires(Role.READ) // each command has a role of its own
     @JsonTypeName("replica_submit")
     @CompactForm.Of(Forms.OfSubmit.class)
-    record Submit(String group, long session, long first, long acknowledged, boolean isOrdered, List<Command> commands)
-            implements Request {
+    record Submit(
+            String group,
+            long session,
+            long first,
+            long acknowledged,
+            boolean isOrdered,
+            List<Command> commands,
+            @Nullable Long sender)
+            implements OfSession {
+        public Submit(
+                String group, long session, long first, long acknowledged, boolean isOrdered, List<Command> commands) {
+            this(group, session, first, acknowledged, isOrdered, commands, null);
+        }
+
         /** Checks the numbers, which would otherwise stop every replica when the entry is applied. */
         public Submit {
             var unused = new SessionRequest(session, first, acknowledged);
@@ -73,7 +124,7 @@ public sealed interface Wire extends Envelope {
 
         /** Returns this request with other commands in the same places. */
         public Submit with(List<Command> others) {
-            return new Submit(group, session, first, acknowledged, isOrdered, others);
+            return new Submit(group, session, first, acknowledged, isOrdered, others, sender);
         }
     }
 
@@ -92,6 +143,10 @@ public sealed interface Wire extends Envelope {
             return new Answers(List.of(answer));
         }
     }
+
+    /** The replies to the requests that have shared an entry, in their order. The leader sends each to its client. */
+    @JsonTypeName("replica_turn_answers")
+    record TurnAnswers(List<Answers> replies) implements Wire {}
 
     /** Works like {@link ReplicaProtocol.Watch}. The reply is an {@link Events}, or an {@link Answers} that refuses.
      *
@@ -126,9 +181,24 @@ public sealed interface Wire extends Envelope {
      * @param logIndex the last entry that it has applied completely
      * @param haltedAt the call that has failed, if one has
      * @param isUnacknowledged whether this process has proposed that entry, and so knows that no client has a reply
+     * @param format the newest {@link Format} that the member reads; absent before release 0.4.0
      */
     @JsonTypeName("replica_report")
-    record Report(int version, long logIndex, Optional<Call> haltedAt, boolean isUnacknowledged) implements Wire {}
+    record Report(
+            int version,
+            long logIndex,
+            Optional<Call> haltedAt,
+            boolean isUnacknowledged,
+            @Nullable Integer format) implements Wire {
+        /** Creates the report of a member of this release. */
+        public Report(int version, long logIndex, Optional<Call> haltedAt, boolean isUnacknowledged) {
+            this(version, logIndex, haltedAt, isUnacknowledged, Format.CURRENT);
+        }
+
+        public boolean readsCurrentFormat() {
+            return format != null && format >= Format.CURRENT;
+        }
+    }
 
     /** Asks the leader to put a step of a restore into the log. The reply is a {@link StepOk}. */
     @JsonTypeName("replica_step")
