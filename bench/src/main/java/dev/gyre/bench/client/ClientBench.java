@@ -21,14 +21,21 @@ public abstract class ClientBench extends AbstractBenchCommand {
     @Option(names = "--rows", split = ",", paramLabel = "ROW", description = "Default: ${DEFAULT-VALUE}.")
     private List<Row> rows;
 
-    @Option(names = "--rounds", description = "Trials of each contender; the median is printed. Default: 1.")
-    private int rounds = 1;
+    @Option(
+            names = "--rounds",
+            description = "Trials of each contender; the median and the range are printed. Default: 3.")
+    private int rounds = 3;
 
     @Option(names = "--seconds", description = "Length of a warm row. Default: ${DEFAULT-VALUE}.")
     private int seconds;
 
     @Option(names = "--cold-seconds", description = "Length of a cold row. Default: 10.")
     private int coldSeconds = 10;
+
+    @Option(
+            names = "--snapshot-seconds",
+            description = "Minimum length of a row that lasts until each server has taken a snapshot. Default: 20.")
+    private int snapshotSeconds = 20;
 
     @Option(names = "--warm-up", description = "Seconds of load before the warm rows. Default: ${DEFAULT-VALUE}.")
     private int warmUp;
@@ -38,7 +45,7 @@ public abstract class ClientBench extends AbstractBenchCommand {
             description = "Seconds of load on a cluster that is discarded. Default: ${DEFAULT-VALUE}.")
     private int clientWarmUp;
 
-    @Option(names = "--rate", description = "Writes per second at the fixed rate. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--rate", description = "Requests per second at the fixed rate. Default: ${DEFAULT-VALUE}.")
     private int rate;
 
     @Option(names = "--starts", description = "Starts and failovers that are timed in each round. Default: 5.")
@@ -85,10 +92,14 @@ public abstract class ClientBench extends AbstractBenchCommand {
 
     @Override
     public final Integer call() throws IOException, InterruptedException {
-        var plan = plan();
+        checkOptions();
         List<Contender> chosen = new ArrayList<>();
         for (var name : contenders) {
             chosen.add(contender(name));
+        }
+        chosen.removeIf(contender -> rows.stream().noneMatch(contender::supports));
+        if (chosen.isEmpty()) {
+            throw usageError("none of " + contenders + " has any of the rows " + rows);
         }
         var report = new Report();
         try (var scratch = new Scratch(dir)) {
@@ -105,7 +116,7 @@ public abstract class ClientBench extends AbstractBenchCommand {
                     run(
                             new Trial(
                                     contender,
-                                    plan,
+                                    plan(contender),
                                     scratch.dir().toAbsolutePath().toString()),
                             report);
                 }
@@ -115,16 +126,27 @@ public abstract class ClientBench extends AbstractBenchCommand {
         return report.hasFailures() ? 1 : 0;
     }
 
-    private Plan plan() {
+    private void checkOptions() {
         requireAmong("--contenders", contenders, suite.contenders());
         requireAmong("--rows", rows, suite.rows());
-        if (rounds < 1 || seconds < 1 || coldSeconds < 1 || rate < 1 || starts < 1 || warmUp < 0 || clientWarmUp < 0) {
+        if (rounds < 1
+                || seconds < 1
+                || coldSeconds < 1
+                || snapshotSeconds < 1
+                || rate < 1
+                || starts < 1
+                || warmUp < 0
+                || clientWarmUp < 0) {
             throw usageError("lengths, counts and the rate must be positive, and a warm-up must not be negative");
         }
+    }
+
+    private Plan plan(Contender contender) {
         return new Plan(
-                rows.stream().distinct().sorted().toList(),
+                rows.stream().filter(contender::supports).distinct().sorted().toList(),
                 Duration.ofSeconds(coldSeconds),
                 Duration.ofSeconds(seconds),
+                Duration.ofSeconds(snapshotSeconds),
                 Duration.ofSeconds(warmUp),
                 Duration.ofSeconds(clientWarmUp),
                 rate,
@@ -146,8 +168,11 @@ public abstract class ClientBench extends AbstractBenchCommand {
         var words = command.command();
         int classPath = words.indexOf("-cp") + 1;
         words.set(classPath, trial.contender().classPath(words.get(classPath)));
-        long loadSeconds = (long) Math.max(seconds, coldSeconds) * rows.size() + warmUp + clientWarmUp;
+        long loadSeconds =
+                (long) Math.max(seconds, coldSeconds) * rows.size() + snapshotSeconds + warmUp + clientWarmUp;
+        long start = System.nanoTime();
         var jvm = ChildJvm.run(command, PATIENCE.plusSeconds(loadSeconds).plus(Client.TIMEOUT.multipliedBy(starts)));
+        System.err.printf("  the trial took %.0f s%n", (System.nanoTime() - start) / 1e9);
         if (jvm.status() == 0) {
             report.add(name, jvm.results(Sample.class));
         } else {

@@ -5,7 +5,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** The measurements on one cluster, from its start until it is stopped. Progress is printed to standard error. */
 final class ClusterRun {
@@ -18,10 +22,20 @@ final class ClusterRun {
     /** The load before a leader is killed, so that it dies in a cluster whose members have all joined. */
     private static final Duration BEFORE_KILL = Duration.ofSeconds(1);
 
+    /** The pause between two requests for the servers' status, while a row waits for snapshots. */
+    private static final Duration STATUS_INTERVAL = Duration.ofSeconds(1);
+
+    /** Several times what the log of the largest state needs to reach its next snapshot. */
+    private static final Duration SNAPSHOT_PATIENCE = Duration.ofMinutes(4);
+
     private final Servers servers;
     private final Client client;
     private final long spawnedNanos;
     private final LoadDriver driver;
+
+    /** Queries have a driver of their own, since they must not count as writes. */
+    private final LoadDriver queryDriver;
+
     private final List<Sample> samples = new ArrayList<>();
 
     ClusterRun(Servers servers, Client client, long spawnedNanos) {
@@ -29,6 +43,7 @@ final class ClusterRun {
         this.client = client;
         this.spawnedNanos = spawnedNanos;
         driver = new LoadDriver(client, System::nanoTime);
+        queryDriver = new LoadDriver(client, System::nanoTime);
     }
 
     /** Puts the cluster under load without measuring. */
@@ -54,16 +69,20 @@ final class ClusterRun {
             add(Row.START, Quantity.TIME, startMillis);
             printProgress(Row.START);
         }
+        if (!rows.isEmpty()) {
+            client.fill();
+        }
         boolean isWarm = false;
         for (var row : rows) {
             if (row.isWarm() && !isWarm) {
                 System.err.println("    warming up for " + plan.warmUp().toSeconds() + " s");
-                warmUp(plan.warmUp());
+                warmUp(rows, plan);
                 isWarm = true;
             }
             measure(row, plan);
             printProgress(row);
         }
+        client.select(Shape.ONE_CLIENT);
         verify();
         if (plan.rows().contains(Row.FAIL_OVER)) {
             measureFailOver();
@@ -73,11 +92,22 @@ final class ClusterRun {
         return samples;
     }
 
-    /** Code that runs once per batch is called most often with one write outstanding, so a third of the time has that. */
-    private void warmUp(Duration length) {
-        var single = length.dividedBy(3);
-        driver.closedLoop(1, single);
-        driver.closedLoop(WARM_UP_OUTSTANDING, length.minus(single));
+    /**
+     * Code that runs once per batch is called most often with one write outstanding, so a third of the time has that.
+     * Other shapes of requests share another third.
+     */
+    private void warmUp(List<Row> rows, Plan plan) throws IOException, InterruptedException {
+        var third = plan.warmUp().dividedBy(3);
+        var others = rows.stream()
+                .filter(row -> row.shape.isQuery() || row.shape.hasManyClients())
+                .toList();
+        for (var row : others) {
+            client.select(row.shape);
+            load(row, plan, third.dividedBy(others.size()), () -> true);
+        }
+        client.select(Shape.ONE_CLIENT);
+        driver.closedLoop(1, third);
+        driver.closedLoop(WARM_UP_OUTSTANDING, others.isEmpty() ? third.multipliedBy(2) : third);
     }
 
     private void measure(Row row, Plan plan) throws IOException, InterruptedException {
@@ -86,26 +116,80 @@ final class ClusterRun {
             add(row, Quantity.PSS, servers.memoryMebibytes("Pss"));
             return;
         }
+        client.select(row.shape);
+        if (row == Row.RESTART) {
+            measureRestart();
+            return;
+        }
         if (row.isWarm()) {
             client.prefer(awaitLeader());
-            load(row, plan, TRANSITION);
+            load(row, plan, TRANSITION, () -> true);
         }
-        measureLoad(row, () -> load(row, plan, row.isCold() ? plan.coldWindow() : plan.window()));
+        if (row.spansSnapshots()) {
+            measureThroughSnapshots(row, plan);
+        } else {
+            measureLoad(row, () -> load(row, plan, row.isCold() ? plan.coldWindow() : plan.window(), () -> true));
+        }
     }
 
-    private LoadDriver.Result load(Row row, Plan plan, Duration length) {
-        return row == Row.FIXED_RATE
-                ? driver.fixedRate(plan.rate(), length)
-                : driver.closedLoop(row.outstanding, length);
+    private LoadDriver driverOf(Row row) {
+        return row.shape.isQuery() ? queryDriver : driver;
     }
 
-    private void measureLoad(Row row, Supplier<LoadDriver.Result> load) {
+    private LoadDriver.Result load(Row row, Plan plan, Duration length, BooleanSupplier mayEnd) {
+        return row.outstanding == 0
+                ? driverOf(row).fixedRate(plan.rate(), length, mayEnd)
+                : driverOf(row).closedLoop(row.outstanding, length, mayEnd);
+    }
+
+    private void measureThroughSnapshots(Row row, Plan plan) throws IOException, InterruptedException {
+        var window = new SnapshotWindow(client.progress());
+        var observer = new FutureTask<>(() -> observe(window, plan.snapshotWindow()));
+        Thread.ofPlatform().daemon().name("status").start(observer);
+        var result = measureLoad(row, () -> load(row, plan, plan.snapshotWindow(), observer::isDone));
+        try {
+            if (!observer.get()) {
+                throw new IOException("a server has taken no snapshot within " + SNAPSHOT_PATIENCE);
+            }
+        } catch (ExecutionException e) {
+            throw new IOException("the status of the servers cannot be read: " + e.getCause(), e);
+        }
+        add(row, Quantity.SNAPSHOTS, window.snapshots());
+        window.observe(client.progress());
+        add(row, Quantity.TERMS, (double) window.terms());
+        add(row, Quantity.SILENCE, result.silenceNanos() / 1e6);
+        add(row, Quantity.WINDOW, result.nanos() / 1e9);
+    }
+
+    /** Polls the servers for at least the given time, and returns whether each has taken a snapshot. */
+    private boolean observe(SnapshotWindow window, Duration length) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (millisSince(start) < (window.isComplete() ? length : length.plus(SNAPSHOT_PATIENCE)).toMillis()) {
+            window.observe(client.progress());
+            Thread.sleep(STATUS_INTERVAL);
+        }
+        return window.isComplete();
+    }
+
+    private void measureRestart() throws IOException, InterruptedException {
+        servers.close();
+        long killed = System.nanoTime();
+        servers.start();
+        servers.awaitListening();
+        client.reconnect();
+        driver.writeOnce();
+        add(Row.RESTART, Quantity.TIME, millisSince(killed));
+    }
+
+    private LoadDriver.Result measureLoad(Row row, Supplier<LoadDriver.Result> load) throws IOException {
+        double diskBytesBefore = servers.diskBytes();
         var cpu = new OwnAndForeignCpuMeter();
         long serverCpuBefore = servers.cpuNanos();
         var result = load.get();
         double serverNanos = (double) (servers.cpuNanos() - serverCpuBefore);
         if (result.failed() > 0) {
-            System.err.println("    " + result.failed() + " writes failed, the last with " + driver.lastFailure());
+            System.err.println("    " + result.failed() + " requests failed, the last with "
+                    + driverOf(row).lastFailure());
         }
         var latencies = result.latencies();
         add(row, Quantity.RATE, result.acknowledged() * 1e9 / result.nanos());
@@ -117,6 +201,8 @@ final class ClusterRun {
         add(row, Quantity.CLIENT_CPU, cpu.ownProcessors() * result.nanos() / 1e3 / result.acknowledged());
         add(row, Quantity.FAILED, (double) result.failed());
         add(row, Quantity.OTHERS, Math.max(0, cpu.processors() - serverNanos / result.nanos()));
+        add(row, Quantity.DISK, (servers.diskBytes() - diskBytesBefore) / result.acknowledged());
+        return result;
     }
 
     private void measureFailOver() throws IOException, InterruptedException {
@@ -150,11 +236,12 @@ final class ClusterRun {
     }
 
     private void printProgress(Row row) {
-        var first = samples.stream()
+        var figures = samples.stream()
                 .filter(sample -> sample.row() == row)
-                .findFirst()
-                .orElseThrow();
-        System.err.printf("    %s: %s %s%n", row.title, first.quantity().format(first.value()), first.quantity().title);
+                .map(sample ->
+                        sample.quantity().title + ": " + sample.quantity().format(sample.value()))
+                .collect(Collectors.joining(" | "));
+        System.err.printf("    %s | %s%n", row.title, figures);
     }
 
     private static double millisSince(long nanos) {

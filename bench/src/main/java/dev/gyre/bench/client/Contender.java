@@ -9,6 +9,11 @@ public interface Contender extends Serializable {
     /** Returns the name of its column. Variants of one system share the part before a hyphen. */
     String name();
 
+    /** Returns whether the contender has a figure for a row. */
+    default boolean supports(Row row) {
+        return true;
+    }
+
     /** Returns the class path of the client's JVM, given that of the benchmarks. */
     default String classPath(String benchClassPath) {
         return benchClassPath;

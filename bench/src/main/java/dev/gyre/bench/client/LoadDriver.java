@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.HdrHistogram.Histogram;
 
@@ -36,9 +37,10 @@ public final class LoadDriver {
      * The outcome of one period of load.
      *
      * @param nanos the time from the start until the last outcome
+     * @param silenceNanos the longest time without an acknowledgement
      * @param latencies the latencies of all writes in nanoseconds, including those that failed
      */
-    record Result(long acknowledged, long failed, long nanos, Histogram latencies) {}
+    record Result(long acknowledged, long failed, long nanos, long silenceNanos, Histogram latencies) {}
 
     LoadDriver(Writer writer, LongSupplier nanoClock) {
         this.writer = writer;
@@ -62,8 +64,13 @@ public final class LoadDriver {
 
     /** Keeps a number of writes open. Each acknowledgement starts the next write, on the thread that reports it. */
     Result closedLoop(int outstanding, Duration length) {
-        var period = new Period(length.toNanos());
-        while (period.elapsed() < length.toNanos()) {
+        return closedLoop(outstanding, length, () -> true);
+    }
+
+    /** Runs a closed loop for at least the given time, and then until a condition holds. */
+    Result closedLoop(int outstanding, Duration length, BooleanSupplier mayEnd) {
+        var period = new Period(elapsed -> elapsed < length.toNanos() || !mayEnd.getAsBoolean());
+        while (period.chains.test(period.elapsed())) {
             // Failed writes are replaced only here, so that a client that fails at once does not recurse.
             for (int missing = outstanding - period.open(); missing > 0; missing--) {
                 period.send(clock.getAsLong());
@@ -75,7 +82,13 @@ public final class LoadDriver {
 
     /** Starts writes at even intervals, whether or not the earlier ones have been answered. */
     Result fixedRate(int perSecond, Duration length) {
-        var period = new Period(0);
+        return fixedRate(perSecond, length, () -> true);
+    }
+
+    /** Writes at a fixed rate for at least the given time, and then until a condition holds. */
+    Result fixedRate(int perSecond, Duration length, BooleanSupplier mayEnd) {
+        boolean isEndKnown = mayEnd.getAsBoolean();
+        var period = new Period(elapsed -> false);
         long count = length.toMillis() * perSecond / 1000;
         for (long i = 0; i < count; i++) {
             long due = TimeUnit.SECONDS.toNanos(i) / perSecond;
@@ -84,13 +97,18 @@ public final class LoadDriver {
             }
             await(() -> period.open() < MAX_OPEN);
             period.send(period.start + due);
+            if (!isEndKnown) {
+                // All writes that are due by the end are sent, or a stall just before it would go unnoticed.
+                isEndKnown = mayEnd.getAsBoolean();
+                count = Math.max(count, Math.max(i + 2, period.elapsed() * perSecond / TimeUnit.SECONDS.toNanos(1)));
+            }
         }
         return period.finish();
     }
 
     /** Sends one write at a time until one is acknowledged. */
     void writeOnce() {
-        var period = new Period(0);
+        var period = new Period(elapsed -> false);
         await(() -> {
             if (period.open() == 0 && !period.hasSucceeded()) {
                 period.send(clock.getAsLong());
@@ -104,7 +122,7 @@ public final class LoadDriver {
      * write that is lost. The other writes may remain open.
      */
     void probe() {
-        var period = new Period(0);
+        var period = new Period(elapsed -> false);
         await(() -> {
             if (!period.hasSucceeded() && period.elapsed() >= period.started() * TICK_NANOS) {
                 period.send(clock.getAsLong());
@@ -127,16 +145,18 @@ public final class LoadDriver {
     /** The writes of one call of the driver. Its counters are guarded by the driver's monitor. */
     private final class Period {
         private final long start = clock.getAsLong();
-        private final long chainNanos;
+        private final LongPredicate chains;
         private final Histogram latencies = new Histogram(SIGNIFICANT_DIGITS);
         private int open;
         private long succeeded;
         private long failed;
         private long lastOutcome = start;
+        private long lastAcknowledgement = start;
+        private long silenceNanos;
 
-        /** Creates a period during whose first {@code chainNanos} each acknowledgement starts another write. */
-        Period(long chainNanos) {
-            this.chainNanos = chainNanos;
+        /** Creates a period in which an acknowledgement starts another write if the elapsed time passes a test. */
+        Period(LongPredicate chains) {
+            this.chains = chains;
         }
 
         long elapsed() {
@@ -173,7 +193,12 @@ public final class LoadDriver {
         Result finish() {
             await(() -> open() == 0);
             synchronized (LoadDriver.this) {
-                return new Result(succeeded, failed, lastOutcome - start, latencies);
+                return new Result(
+                        succeeded,
+                        failed,
+                        lastOutcome - start,
+                        Math.max(silenceNanos, lastOutcome - lastAcknowledgement),
+                        latencies);
             }
         }
 
@@ -190,9 +215,11 @@ public final class LoadDriver {
                 long next;
                 synchronized (LoadDriver.this) {
                     record(now);
+                    silenceNanos = Math.max(silenceNanos, now - lastAcknowledgement);
+                    lastAcknowledgement = Math.max(lastAcknowledgement, now);
                     acknowledged++;
                     succeeded++;
-                    if (now - start >= chainNanos) {
+                    if (!chains.test(now - start)) {
                         open--;
                         if (succeeded == 1) {
                             LockSupport.unpark(thread); // It may be timing the first acknowledgement.

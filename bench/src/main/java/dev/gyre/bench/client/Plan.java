@@ -10,9 +10,10 @@ import java.util.List;
  * @param rows the measurements, in their natural order
  * @param coldWindow the length of the load of a cold row
  * @param window the length of the load of a warm row
+ * @param snapshotWindow the minimum length of a row that lasts until every server has taken a snapshot
  * @param warmUp the length of the load before the first warm row
  * @param clientWarmUp the length of the load on a cluster that serves only to warm up the client
- * @param rate the writes per second of {@link Row#FIXED_RATE}
+ * @param rate the requests per second of the rows with a fixed rate
  * @param starts the minimum number of clusters on which {@link Row#START} and {@link Row#FAIL_OVER} are measured
  * @param jvmOptions additional options for servers that are JVMs
  */
@@ -20,6 +21,7 @@ record Plan(
         List<Row> rows,
         Duration coldWindow,
         Duration window,
+        Duration snapshotWindow,
         Duration warmUp,
         Duration clientWarmUp,
         int rate,

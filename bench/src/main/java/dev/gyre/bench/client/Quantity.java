@@ -2,14 +2,19 @@ package dev.gyre.bench.client;
 
 /** The figures of a {@link Row}. A higher value is better only for {@link #RATE}. */
 public enum Quantity {
-    RATE("writes/s", "%,.0f"),
+    RATE("requests/s", "%,.0f"),
     P50("p50, ms", "%,.2f"),
     P99("p99, ms", "%,.2f"),
     P999("p99.9, ms", "%,.2f"),
     MAX("maximum, ms", "%,.2f"),
-    SERVER_CPU("servers' CPU, us/write", "%,.1f"),
-    CLIENT_CPU("client's CPU, us/write", "%,.1f"),
-    FAILED("failed writes", "%,.0f"),
+    SILENCE("longest silence, ms", "%,.0f"),
+    TERMS("changes of leader", "%,.0f"),
+    SNAPSHOTS("snapshots", "%,.0f"),
+    WINDOW("window, s", "%,.0f"),
+    DISK("disk bytes each", "%,.0f"),
+    SERVER_CPU("servers' CPU, us each", "%,.1f"),
+    CLIENT_CPU("client's CPU, us each", "%,.1f"),
+    FAILED("failed requests", "%,.0f"),
     OTHERS("cores used by others", "%.2f"),
     TIME("ms", "%,.0f"),
     RSS("RSS, MiB", "%,.0f"),

@@ -11,7 +11,7 @@ import java.util.Map;
 /** The samples of all contenders and rounds, printed as a table and as ratios beside their targets. */
 final class Report {
     private static final String LABEL = "%-28s %-23s";
-    private static final String CELL = " %16s";
+    private static final String CELL = " %28s";
 
     private final Map<String, List<Sample>> samples = new LinkedHashMap<>();
     private final Map<String, String> failures = new LinkedHashMap<>();
@@ -40,7 +40,7 @@ final class Report {
             for (var quantity : Quantity.values()) {
                 if (isWorthPrinting(row, quantity)) {
                     out.printf(LABEL, title, quantity.title);
-                    samples.keySet().forEach(name -> out.printf(CELL, quantity.format(figure(name, row, quantity))));
+                    samples.keySet().forEach(name -> out.printf(CELL, cell(name, row, quantity)));
                     out.println(quantity == Quantity.OTHERS ? "  the machine was not idle" : "");
                     title = "";
                 }
@@ -49,6 +49,18 @@ final class Report {
         out.println();
         targets.forEach(target -> print(target, out));
         failures.forEach((contender, reason) -> out.println(contender + " has no figures: " + reason));
+    }
+
+    private String cell(String contender, Row row, Quantity quantity) {
+        double figure = figure(contender, row, quantity);
+        double[] values = values(contender, row, quantity);
+        return Double.isNaN(figure) || values.length == 1
+                ? quantity.format(figure)
+                : "%s (%s-%s)"
+                        .formatted(
+                                quantity.format(figure),
+                                quantity.format(values[0]),
+                                quantity.format(values[values.length - 1]));
     }
 
     private boolean isWorthPrinting(Row row, Quantity quantity) {
@@ -84,11 +96,7 @@ final class Report {
 
     /** Returns the median of the samples, or NaN if there are none. Signs of trouble are reported by their maximum. */
     private double figure(String contender, Row row, Quantity quantity) {
-        double[] values = samples.getOrDefault(contender, List.of()).stream()
-                .filter(sample -> sample.row() == row && sample.quantity() == quantity)
-                .mapToDouble(Sample::value)
-                .sorted()
-                .toArray();
+        double[] values = values(contender, row, quantity);
         if (values.length == 0 || failures.containsKey(contender)) {
             return Double.NaN;
         }
@@ -96,5 +104,13 @@ final class Report {
             return values[values.length - 1];
         }
         return (values[(values.length - 1) / 2] + values[values.length / 2]) / 2;
+    }
+
+    private double[] values(String contender, Row row, Quantity quantity) {
+        return samples.getOrDefault(contender, List.of()).stream()
+                .filter(sample -> sample.row() == row && sample.quantity() == quantity)
+                .mapToDouble(Sample::value)
+                .sorted()
+                .toArray();
     }
 }

@@ -11,7 +11,14 @@ public enum Row {
     WARM_1024("1,024 outstanding, warm", 1024),
     WARM_1("1 outstanding, warm", 1),
     FIXED_RATE("fixed rate, warm", 0),
+    CLIENTS_64("64 clients, one each", Shape.CLIENTS, Shape.MANY_CLIENTS),
+    QUERY_CLIENTS_64("queries, 64 clients", Shape.CLIENTS, Shape.MANY_QUERYING_CLIENTS),
+    QUERIES_64("queries, 64 outstanding", 64, Shape.QUERIES),
+    WATCHES("64 outstanding, watches", 64, Shape.WATCHED),
+    SNAPSHOTS_RATE("fixed rate, snapshots", 0),
+    SNAPSHOTS_64("64 outstanding, snapshots", 64),
     MEMORY("memory after load", 0),
+    RESTART("restart of all to next write", 0),
     FAIL_OVER("leader killed to next write", 0);
 
     final String title;
@@ -19,7 +26,14 @@ public enum Row {
     /** The number of open writes, or 0 if the row is not a closed loop. */
     final int outstanding;
 
+    final Shape shape;
+
     Row(String title, int outstanding) {
+        this(title, outstanding, Shape.ONE_CLIENT);
+    }
+
+    Row(String title, int outstanding, Shape shape) {
+        this.shape = shape;
         this.title = title;
         this.outstanding = outstanding;
     }
@@ -32,6 +46,11 @@ public enum Row {
     /** Returns whether the row is measured after the warm-up. */
     boolean isWarm() {
         return !isCold() && this != START && this != FAIL_OVER;
+    }
+
+    /** Returns whether the row lasts until every server has taken a snapshot. */
+    boolean spansSnapshots() {
+        return this == SNAPSHOTS_RATE || this == SNAPSHOTS_64;
     }
 
     /** Returns the name on the command line. */

@@ -19,21 +19,24 @@ public final class Servers implements AutoCloseable {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
     private static final int LOG_LINES_SHOWN = 15;
 
+    private final Contender contender;
     private final Layout layout;
     private final List<Process> processes = new ArrayList<>();
 
-    Servers(Layout layout) {
+    Servers(Contender contender, Layout layout) {
+        this.contender = contender;
         this.layout = layout;
     }
 
     /** Starts the processes, without waiting for them. */
-    void start(Contender contender) throws IOException {
+    void start() throws IOException {
+        processes.clear();
         for (int i = 0; i < contender.serverProcesses(); i++) {
             var options = JvmOptions.forProcess(layout.jvmOptions(), contender, Layout.id(i));
             processes.add(contender
                     .server(i, new Layout(layout.folder(), layout.ports(), options))
                     .redirectErrorStream(true)
-                    .redirectOutput(log(i).toFile())
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log(i).toFile()))
                     .start());
         }
     }
@@ -91,19 +94,28 @@ public final class Servers implements AutoCloseable {
 
     /** Returns the sum of a field of Linux's {@code smaps_rollup}, such as {@code Rss}, or NaN on other systems. */
     double memoryMebibytes(String field) throws IOException {
-        double kibibytes = 0;
+        return sum("smaps_rollup", field) / 1024;
+    }
+
+    /** Returns the bytes that all servers have had Linux write to disk, or NaN if that is unknown. */
+    double diskBytes() throws IOException {
+        return processes.size() == Layout.SERVERS ? sum("io", "write_bytes") : Double.NaN;
+    }
+
+    private double sum(String procFile, String field) throws IOException {
+        double sum = 0;
         for (var process : processes) {
-            var file = Path.of("/proc", Long.toString(process.pid()), "smaps_rollup");
+            var file = Path.of("/proc", Long.toString(process.pid()), procFile);
             if (!Files.isReadable(file)) {
                 return Double.NaN;
             }
             for (var line : Files.readAllLines(file)) {
                 if (line.startsWith(field + ":")) {
-                    kibibytes += Long.parseLong(line.replaceAll("\\D", ""));
+                    sum += Long.parseLong(line.replaceAll("\\D", ""));
                 }
             }
         }
-        return kibibytes / 1024;
+        return sum;
     }
 
     /** Kills a server with SIGKILL, and waits until it has ended. */

@@ -27,7 +27,7 @@ record Trial(Contender contender, Plan plan, String folder) implements ChildJvm.
 
     @Override
     public void run(Consumer<Serializable> results) throws IOException, InterruptedException {
-        if (plan.clientWarmUp().isPositive()) {
+        if (plan.clientWarmUp().isPositive() && !plan.rows().stream().allMatch(Row::isWarm)) {
             onNewCluster(List.of(), run -> run.warmUpClient(plan.clientWarmUp()));
         }
         for (var rows : rowsByCluster()) {
@@ -55,9 +55,9 @@ record Trial(Contender contender, Plan plan, String folder) implements ChildJvm.
 
     private void onNewCluster(List<String> jvmOptions, Script script) throws IOException, InterruptedException {
         var layout = Layout.withFreePorts(Files.createTempDirectory(Path.of(folder), contender.name()), jvmOptions);
-        try (var servers = new Servers(layout)) {
+        try (var servers = new Servers(contender, layout)) {
             long spawned = System.nanoTime();
-            servers.start(contender);
+            servers.start();
             try (var client = contender.connect(servers)) {
                 script.run(new ClusterRun(servers, client, spawned));
             } catch (IOException | RuntimeException e) {

@@ -4,6 +4,7 @@ import dev.gyre.bench.Scratch;
 import dev.gyre.bench.client.Client;
 import dev.gyre.bench.client.Layout;
 import dev.gyre.bench.client.Payload;
+import dev.gyre.bench.client.Shape;
 import dev.gyre.bench.raft.AppliedDigest;
 import io.aeron.Aeron;
 import io.aeron.Publication;
@@ -15,7 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Queue;
 import org.agrona.concurrent.IdleStrategy;
@@ -28,7 +32,13 @@ import org.agrona.concurrent.UnsafeBuffer;
 final class AeronConnection implements Client {
     private static final long POLL_NANOS = 1_000_000;
 
+    /** Small buffers suit a session with one open command, and stay in the processor's cache. */
+    private static final String SMALL_TERMS = "|term-length=64k";
+
     private record Write(long number, Completion completion) {}
+
+    /** One of many sessions, with its open command. */
+    private record Busy(AeronCluster session, Completion completion) {}
 
     private final Layout layout;
     private final Path buffers;
@@ -42,6 +52,10 @@ final class AeronConnection implements Client {
     private final Queue<Write> unsent = new ArrayDeque<>();
     private final Queue<Completion> unanswered = new ArrayDeque<>();
 
+    private final List<AeronCluster> sessions = new ArrayList<>();
+    private final Queue<AeronCluster> idleSessions = new ArrayDeque<>();
+    private final Map<Long, Busy> busySessions = new HashMap<>();
+
     AeronConnection(Layout layout, Path buffers, AeronCounter.Idle idle) {
         this.layout = layout;
         this.buffers = buffers;
@@ -52,16 +66,52 @@ final class AeronConnection implements Client {
                 .aeronDirectoryName(driver.aeronDirectoryName())
                 .useConductorAgentInvoker(true)
                 .driverAgentInvoker(driver.sharedAgentInvoker()));
-        cluster = AeronCluster.connect(new AeronCluster.Context()
-                .aeron(aeron)
-                .agentInvoker(driver.sharedAgentInvoker())
-                .ingressChannel(AeronCounter.channel(""))
-                .ingressEndpoints(Layout.join(",", member -> member + "=" + layout.address(member)))
-                .egressChannel(AeronCounter.channel("|endpoint=" + Layout.HOST + ":0"))
-                .isIngressExclusive(true)
-                .messageTimeoutNs(TIMEOUT.toNanos())
+        cluster = AeronCluster.connect(context("")
                 .egressListener((session, timestamp, buffer, offset, length, header) ->
                         unanswered.remove().acknowledged()));
+    }
+
+    private AeronCluster.Context context(String parameters) {
+        return new AeronCluster.Context()
+                .aeron(aeron)
+                .agentInvoker(driver.sharedAgentInvoker())
+                .ingressChannel(AeronCounter.channel(parameters))
+                .ingressEndpoints(Layout.join(",", member -> member + "=" + layout.address(member)))
+                .egressChannel(AeronCounter.channel("|endpoint=" + Layout.HOST + ":0" + parameters))
+                .isIngressExclusive(true)
+                .messageTimeoutNs(TIMEOUT.toNanos());
+    }
+
+    /** Opens or closes the further sessions. The servers would poll them even while they are idle. */
+    @Override
+    public void select(Shape shape) {
+        sessions.forEach(AeronCluster::close);
+        sessions.clear();
+        idleSessions.clear();
+        int leader = cluster.leaderMemberId();
+        Queue<AeronCluster.AsyncConnect> connecting = new ArrayDeque<>();
+        while (shape.hasManyClients() && connecting.size() < Shape.CLIENTS) {
+            connecting.add(AeronCluster.asyncConnect(context(SMALL_TERMS)
+                    .ingressEndpoints(leader + "=" + layout.address(leader))
+                    .egressListener((session, timestamp, buffer, offset, length, header) -> answered(session))));
+        }
+        while (!connecting.isEmpty()) {
+            var attempt = connecting.remove();
+            var session = attempt.poll();
+            if (session == null) {
+                connecting.add(attempt);
+            } else {
+                sessions.add(session);
+            }
+            idle(0);
+        }
+        idleSessions.addAll(sessions);
+    }
+
+    private void answered(long session) {
+        var busy = Objects.requireNonNull(busySessions.remove(session));
+        idleSessions.add(busy.session());
+        busy.completion().acknowledged();
     }
 
     @Override
@@ -73,7 +123,11 @@ final class AeronConnection implements Client {
     public void idle(long nanos) {
         long start = System.nanoTime();
         do {
-            int work = cluster.pollEgress() + send();
+            int work = cluster.pollEgress();
+            for (var session : sessions) {
+                work += session.pollEgress();
+            }
+            work += sessions.isEmpty() ? send() : sendInSessions();
             idle.idle(work
                     + driver.sharedAgentInvoker().invoke()
                     + aeron.conductorAgentInvoker().invoke());
@@ -82,16 +136,30 @@ final class AeronConnection implements Client {
 
     private int send() {
         int sent = 0;
-        while (!unsent.isEmpty() && offer(Payload.bytes(unsent.element().number()))) {
+        while (!unsent.isEmpty()
+                && offer(cluster, Payload.bytes(unsent.element().number()))) {
             unanswered.add(unsent.remove().completion());
             sent++;
         }
         return sent;
     }
 
-    private boolean offer(byte[] bytes) {
+    private int sendInSessions() {
+        int sent = 0;
+        while (!unsent.isEmpty()
+                && offer(idleSessions.element(), Payload.bytes(unsent.element().number()))) {
+            var session = idleSessions.remove();
+            busySessions.put(
+                    session.clusterSessionId(),
+                    new Busy(session, unsent.remove().completion()));
+            sent++;
+        }
+        return sent;
+    }
+
+    private boolean offer(AeronCluster session, byte[] bytes) {
         message.wrap(bytes);
-        long result = cluster.offer(message, 0, bytes.length);
+        long result = session.offer(message, 0, bytes.length);
         if (result < 0 && !AeronNode.isTemporary(result)) {
             throw new IllegalStateException("the leader is lost: " + Publication.errorString(result));
         }
@@ -109,7 +177,7 @@ final class AeronConnection implements Client {
         boolean isRequested = false;
         List<AppliedDigest> digests = new ArrayList<>();
         while (digests.size() < Layout.SERVERS) {
-            isRequested = isRequested || offer(new byte[1]);
+            isRequested = isRequested || offer(cluster, new byte[1]);
             var file = AeronNode.digestFile(digests.size(), layout);
             if (Files.exists(file)) {
                 digests.add(AppliedDigest.fromBytes(Files.readAllBytes(file)));
@@ -123,6 +191,7 @@ final class AeronConnection implements Client {
 
     @Override
     public void close() {
+        sessions.forEach(AeronCluster::close);
         cluster.close();
         aeron.close();
         driver.close();

@@ -4,12 +4,14 @@ import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.client.Client;
 import dev.gyre.bench.client.Contender;
 import dev.gyre.bench.client.Layout;
+import dev.gyre.bench.client.Row;
 import dev.gyre.bench.client.Servers;
 import io.aeron.driver.MediaDriver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -83,6 +85,11 @@ record AeronCounter(Threading threading, Idle idle, String sharedMemory) impleme
     @Override
     public String name() {
         return threading.prefix + idle.name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public boolean supports(Row row) {
+        return EnumSet.range(Row.START, Row.CLIENTS_64).contains(row);
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.gyre.bench.client.counter;
 
 import dev.gyre.bench.client.Layout;
 import dev.gyre.bench.client.Payload;
+import dev.gyre.bench.client.Shape;
 import dev.gyre.bench.raft.CountingStateMachine;
 import io.aeron.ExclusivePublication;
 import io.aeron.Image;
@@ -89,6 +90,8 @@ public final class AeronNode implements ClusteredService {
                 .aeronDirectoryName(buffers.toString())
                 .clusterDir(data.resolve("cluster").toFile())
                 .clusterMemberId(index)
+                .maxConcurrentSessions(4 * Shape.CLIENTS)
+                .sessionTimeoutNs(TimeUnit.HOURS.toNanos(1))
                 .clusterMembers(Layout.join("|", member -> member(member, layout)))
                 .ingressChannel(AeronCounter.channel(""))
                 .consensusChannel(AeronCounter.channel("|term-length=64k"))

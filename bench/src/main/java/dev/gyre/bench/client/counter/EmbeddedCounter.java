@@ -4,9 +4,13 @@ import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.client.Client;
 import dev.gyre.bench.client.Contender;
 import dev.gyre.bench.client.Layout;
+import dev.gyre.bench.client.Row;
 import dev.gyre.bench.client.Servers;
 import dev.gyre.bench.client.counter.ReplicaNode.Status;
+import dev.gyre.replica.Replica;
+import dev.gyre.replica.ReplicaClient;
 import java.io.IOException;
+import java.util.EnumSet;
 
 /**
  * Two {@link ReplicaNode}s and a third member in the client's JVM, which is called through {@code Replica.submit}.
@@ -25,13 +29,18 @@ record EmbeddedCounter(boolean isLeader) implements Contender {
     }
 
     @Override
+    public boolean supports(Row row) {
+        return EnumSet.range(Row.COLD_1, Row.FIXED_RATE).contains(row) || row == Row.QUERIES_64;
+    }
+
+    @Override
     public int serverProcesses() {
         return Layout.SERVERS - 1;
     }
 
     @Override
     public ProcessBuilder server(int index, Layout layout) {
-        var arguments = ReplicaNode.arguments(index, mayLead(index), layout);
+        var arguments = ReplicaNode.arguments(Application.COUNTER, index, mayLead(index), layout);
         return ChildJvm.command(layout.jvmOptions(), ReplicaNode.class, arguments);
     }
 
@@ -39,9 +48,13 @@ record EmbeddedCounter(boolean isLeader) implements Contender {
     public Client connect(Servers servers) throws IOException, InterruptedException {
         servers.awaitListening();
         var layout = servers.layout();
-        var replica = ReplicaNode.start(EMBEDDED, mayLead(EMBEDDED), layout);
+        var replica = Replica.start(ReplicaNode.settings(EMBEDDED, layout), CounterMachine.SPEC);
+        if (!isLeader) {
+            replica.drain().join();
+        }
         return new ReplicaConnection(
                 replica,
+                () -> ReplicaClient.connect(Layout.join(",", layout::address), CounterMachine.class),
                 server -> server == EMBEDDED ? Status.of(replica) : Status.request(server, layout),
                 this::mayLead);
     }

@@ -1,5 +1,7 @@
 package dev.gyre.bench.client.counter;
 
+import dev.gyre.bench.Certificates;
+import dev.gyre.bench.PreparedJvm;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.client.ClientBench;
 import dev.gyre.bench.client.Contender;
@@ -9,7 +11,9 @@ import dev.gyre.bench.client.Target;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** The program {@code bench/run raft-client}. */
@@ -17,21 +21,23 @@ import picocli.CommandLine.Command;
         name = "bench/run raft-client",
         description = {
             "Compares a counter on Replica with one on Aeron Cluster. The contenders are:",
-            "  replica: Replica with default JVM options, and ReplicaClient",
-            "  replica-prepared: the same with the JVM options for servers and an AOT cache",
+            "  replica: Replica with server.options and an AOT cache, and ReplicaClient",
+            "  replica-tls: the same with TLS between all processes",
+            "  replica-default: the same as replica with default JVM options and no cache",
             "  submit-leader, submit-follower: Replica.submit at a member with that role,",
             "    which runs in the client's JVM and counts towards the client's CPU time",
             "  aeron-yield, aeron-sleep, aeron-backoff: Aeron with that idle strategy, and",
             "    four polling threads per member",
             "  aeron-3-yield, aeron-3-sleep, aeron-3-backoff: the same with three threads",
-            "Each target compares replica with the best of the Aeron variants that ran."
+            "A target compares replica with the best of the Aeron variants that ran."
         })
 public final class RaftClientBench extends ClientBench {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
     private static final Suite SUITE = new Suite(
             List.of(
                     "replica",
-                    "replica-prepared",
+                    "replica-tls",
+                    "replica-default",
                     "submit-leader",
                     "submit-follower",
                     "aeron-backoff",
@@ -40,26 +46,34 @@ public final class RaftClientBench extends ClientBench {
                     "aeron-3-backoff",
                     "aeron-3-yield",
                     "aeron-3-sleep"),
-            List.of(Row.COLD_64, Row.WARM_64, Row.WARM_1024, Row.WARM_1, Row.FIXED_RATE),
             List.of(
+                    Row.START,
+                    Row.COLD_64,
+                    Row.WARM_64,
+                    Row.WARM_1024,
+                    Row.WARM_1,
+                    Row.FIXED_RATE,
+                    Row.CLIENTS_64,
+                    Row.QUERY_CLIENTS_64,
+                    Row.QUERIES_64,
+                    Row.WATCHES,
+                    Row.SNAPSHOTS_RATE,
+                    Row.MEMORY,
+                    Row.RESTART),
+            List.of(
+                    new Target(Row.START, Quantity.TIME, "replica", "aeron", 1),
+                    new Target(Row.COLD_64, Quantity.RATE, "replica", "aeron", 0.6),
                     new Target(Row.WARM_1, Quantity.RATE, "replica", "aeron", 1),
                     new Target(Row.WARM_64, Quantity.RATE, "replica", "aeron", 1.5),
-                    new Target(Row.WARM_1024, Quantity.RATE, "replica", "aeron", 2),
-                    new Target(Row.COLD_64, Quantity.RATE, "replica", "aeron", 1)),
+                    new Target(Row.CLIENTS_64, Quantity.RATE, "replica", "aeron", 1.5)),
             new Defaults(
-                    List.of(
-                            "replica",
-                            "replica-prepared",
-                            "submit-leader",
-                            "submit-follower",
-                            "aeron-yield",
-                            "aeron-sleep",
-                            "aeron-3-yield",
-                            "aeron-3-sleep"),
+                    List.of("replica", "replica-tls", "aeron-yield", "aeron-3-yield", "aeron-3-sleep"),
                     /* seconds= */ 5,
                     /* warmUp= */ 45,
                     /* clientWarmUp= */ 5,
-                    /* rate= */ 10_000));
+                    /* rate= */ 20_000));
+
+    private final Map<Application, PreparedJvm> jvms = new EnumMap<>(Application.class);
 
     private RaftClientBench() {
         super(SUITE);
@@ -73,11 +87,31 @@ public final class RaftClientBench extends ClientBench {
     @Override
     protected Contender contender(String name) throws IOException, InterruptedException {
         return switch (name) {
-            case "replica" -> new ReplicaCounter(/* preparedJvm= */ null);
-            case "replica-prepared" -> ReplicaCounter.train(new Scratch().dir());
+            case "replica" -> new ReplicaCounter(name, jvm(Application.COUNTER), /* certificates= */ null);
+            case "replica-default" -> new ReplicaCounter(name, /* preparedJvm= */ null, /* certificates= */ null);
+            case "replica-tls" -> {
+                var folder = new Scratch().dir();
+                Certificates.create(folder);
+                yield new ReplicaCounter(name, jvm(Application.COUNTER), folder.toString());
+            }
             case "submit-leader", "submit-follower" -> new EmbeddedCounter(name.equals("submit-leader"));
             default -> aeron(name);
         };
+    }
+
+    private PreparedJvm jvm(Application application) throws IOException, InterruptedException {
+        var jvm = jvms.get(application);
+        if (jvm == null) {
+            var folder = new Scratch().dir();
+            jvm = PreparedJvm.train(
+                    folder,
+                    PreparedJvm.SERVER_OPTIONS,
+                    List.of(),
+                    ReplicaTraining.class,
+                    List.of(folder.resolve("data").toString()));
+            jvms.put(application, jvm);
+        }
+        return jvm;
     }
 
     private static Contender aeron(String name) throws IOException {

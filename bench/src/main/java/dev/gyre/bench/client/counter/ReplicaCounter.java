@@ -1,49 +1,64 @@
 package dev.gyre.bench.client.counter;
 
+import dev.gyre.bench.Certificates;
 import dev.gyre.bench.ChildJvm;
 import dev.gyre.bench.PreparedJvm;
 import dev.gyre.bench.client.Client;
 import dev.gyre.bench.client.Contender;
 import dev.gyre.bench.client.Layout;
+import dev.gyre.bench.client.Row;
 import dev.gyre.bench.client.Servers;
 import dev.gyre.bench.client.counter.ReplicaNode.Status;
+import dev.gyre.core.security.ClientCredentials;
+import dev.gyre.net.NetClientOptions;
 import dev.gyre.replica.ReplicaClient;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Three {@link ReplicaNode}s that are called through a {@link ReplicaClient} with all their addresses.
  *
  * @param preparedJvm the JVM of the servers, or null for one with default options
+ * @param certificates the folder of the {@link Certificates}, or null without TLS
  */
-record ReplicaCounter(@Nullable PreparedJvm preparedJvm) implements Contender {
-    /** Returns a contender with prepared servers, whose cache a {@link ReplicaTraining} builds in a folder. */
-    static ReplicaCounter train(Path folder) throws IOException, InterruptedException {
-        var arguments = List.of(folder.resolve("data").toString());
-        return new ReplicaCounter(
-                PreparedJvm.train(folder, PreparedJvm.SERVER_OPTIONS, List.of(), ReplicaTraining.class, arguments));
-    }
-
+record ReplicaCounter(
+        String name,
+        @Nullable PreparedJvm preparedJvm,
+        @Nullable String certificates) implements Contender {
     @Override
-    public String name() {
-        return preparedJvm == null ? "replica" : "replica-prepared";
+    public boolean supports(Row row) {
+        return certificates == null
+                ? EnumSet.range(Row.START, Row.WATCHES).contains(row) || row == Row.MEMORY
+                : row == Row.WARM_64 || row == Row.CLIENTS_64;
     }
 
     @Override
     public ProcessBuilder server(int index, Layout layout) {
-        var arguments = ReplicaNode.arguments(index, /* mayLead= */ true, layout);
+        var arguments = ReplicaNode.arguments(Application.COUNTER, index, /* mayLead= */ true, layout);
+        var options = new ArrayList<>(layout.jvmOptions());
+        if (certificates != null) {
+            options.add("-D" + ReplicaNode.TLS_PROPERTY + "=" + certificates);
+        }
         return preparedJvm == null
-                ? ChildJvm.command(layout.jvmOptions(), ReplicaNode.class, arguments)
-                : preparedJvm.command(layout.jvmOptions(), ReplicaNode.class, arguments);
+                ? ChildJvm.command(options, ReplicaNode.class, arguments)
+                : preparedJvm.command(options, ReplicaNode.class, arguments);
     }
 
     @Override
     public Client connect(Servers servers) throws IOException, InterruptedException {
         servers.awaitListening();
         var layout = servers.layout();
-        var client = ReplicaClient.connect(Layout.join(",", layout::address), CounterMachine.class);
-        return new ReplicaConnection(client, server -> Status.request(server, layout), /* mayLead= */ server -> true);
+        var options = certificates == null
+                ? NetClientOptions.DEFAULT
+                : NetClientOptions.DEFAULT.withCredentials(ClientCredentials.NONE.trusting(
+                        Certificates.in(Path.of(certificates)).authorities()));
+        Supplier<ReplicaClient<CounterMachine.Command, Long>> connector =
+                () -> ReplicaClient.connect(Layout.join(",", layout::address), CounterMachine.SPEC, options);
+        return new ReplicaConnection(
+                connector.get(), connector, server -> Status.request(server, layout), /* mayLead= */ server -> true);
     }
 }

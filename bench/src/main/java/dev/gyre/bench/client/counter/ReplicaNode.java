@@ -1,8 +1,8 @@
 package dev.gyre.bench.client.counter;
 
+import dev.gyre.bench.Certificates;
 import dev.gyre.bench.client.Client;
 import dev.gyre.bench.client.Layout;
-import dev.gyre.bench.client.counter.CounterMachine.Add;
 import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.net.NetSettings;
 import dev.gyre.replica.Replica;
@@ -12,16 +12,20 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A process that runs a {@link Replica} of a {@link CounterMachine} with all its defaults.
+ * A process that runs a {@link Replica} of an {@link Application} with all its defaults.
  *
  * <p>A client does not choose the member that answers a query, so a query cannot check each member's state. The process
  * therefore writes its own {@link Status} to whoever connects to a second port.
  */
 public final class ReplicaNode {
+    /** The system property with the folder of the {@link Certificates}, if the member is to use TLS. */
+    static final String TLS_PROPERTY = "bench.tls";
+
     private static final int STATUS_PORT = 1;
 
     private ReplicaNode() {}
@@ -33,8 +37,8 @@ public final class ReplicaNode {
      */
     record Status(AppliedDigest digest, String leader) {
         /** Reads the status of a replica in this process. */
-        static Status of(Replica<Add, Long, CounterMachine> replica) {
-            var digest = replica.read(CounterMachine::applied).join();
+        static Status of(Replica<?, ?, ? extends Digestible> replica) {
+            var digest = replica.read(Digestible::applied).join();
             return new Status(digest, replica.leader().join().orElse(""));
         }
 
@@ -56,18 +60,22 @@ public final class ReplicaNode {
     }
 
     /** Returns the arguments of {@link #main}. */
-    static List<String> arguments(int index, boolean mayLead, Layout layout) {
-        var arguments = new ArrayList<>(List.of(Integer.toString(index), Boolean.toString(mayLead)));
+    static List<String> arguments(Application application, int index, boolean mayLead, Layout layout) {
+        var arguments =
+                new ArrayList<>(List.of(Integer.toString(index), Boolean.toString(mayLead), application.name()));
         arguments.addAll(layout.toArguments());
         return arguments;
     }
 
-    /** Runs a member until it is killed. The arguments are its index, whether it may lead, and the layout. */
+    /** Runs a member until it is killed. The arguments come from {@link #arguments}. */
     public static void main(String[] args) throws IOException {
         int index = Integer.parseInt(args[0]);
-        var layout = Layout.fromArguments(List.of(args).subList(2, args.length));
+        var layout = Layout.fromArguments(List.of(args).subList(3, args.length));
         try (var listener = new ServerSocket(layout.port(index, STATUS_PORT), 0, InetAddress.getLoopbackAddress());
-                var replica = start(index, Boolean.parseBoolean(args[1]), layout)) {
+                var replica = Application.valueOf(args[2]).start(settings(index, layout))) {
+            if (!Boolean.parseBoolean(args[1])) {
+                replica.drain().join();
+            }
             while (true) {
                 try (var socket = listener.accept()) {
                     Status.of(replica).writeTo(socket);
@@ -76,14 +84,11 @@ public final class ReplicaNode {
         }
     }
 
-    /** Starts a member in this process. One that may not lead is drained, so it only votes and follows. */
-    static Replica<Add, Long, CounterMachine> start(int index, boolean mayLead, Layout layout) {
-        var id = Layout.id(index);
-        var settings = NetSettings.of(id).withPeers(layout.peers()).dataIn(layout.folder());
-        var replica = Replica.start(settings, CounterMachine.class, CounterMachine::new);
-        if (!mayLead) {
-            replica.drain().join();
-        }
-        return replica;
+    /** Returns the settings of a member. */
+    static NetSettings settings(int index, Layout layout) {
+        var settings =
+                NetSettings.of(Layout.id(index)).withPeers(layout.peers()).dataIn(layout.folder());
+        var certificates = System.getProperty(TLS_PROPERTY);
+        return certificates == null ? settings : settings.securedBy(Certificates.in(Path.of(certificates)));
     }
 }

@@ -36,10 +36,10 @@ public final class ReplicaTraining {
     /** Runs the training. The argument is a folder for the replicas' data. */
     public static void main(String[] args) throws IOException {
         var layout = Layout.withFreePorts(Path.of(args[0]), List.of());
-        List<Replica<Add, Long, CounterMachine>> replicas = new ArrayList<>();
+        List<Replica<CounterMachine.Command, Long, CounterMachine>> replicas = new ArrayList<>();
         try {
             for (int i = 0; i < Layout.SERVERS; i++) {
-                replicas.add(ReplicaNode.start(i, /* mayLead= */ true, layout));
+                replicas.add(Replica.start(ReplicaNode.settings(i, layout), CounterMachine.SPEC));
             }
             for (int i = 0; i < Layout.SERVERS; i++) {
                 if (i == 1) {
@@ -49,7 +49,7 @@ public final class ReplicaTraining {
                     submit(layout, phase, Payload.text(i));
                 }
                 replicas.get(i).close();
-                replicas.set(i, ReplicaNode.start(i, /* mayLead= */ true, layout));
+                replicas.set(i, Replica.start(ReplicaNode.settings(i, layout), CounterMachine.SPEC));
                 var unused = replicas.get(i).read(CounterMachine::applied).join();
             }
         } finally {

@@ -1,5 +1,6 @@
 package dev.gyre.bench.raft.gyre;
 
+import dev.gyre.bench.Certificates;
 import dev.gyre.bench.raft.AppliedDigest;
 import dev.gyre.bench.raft.Completion;
 import dev.gyre.bench.raft.GroupUnderTest;
@@ -9,12 +10,10 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
-import dev.gyre.net.Tls;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -44,7 +43,7 @@ final class TcpGroupUnderTest implements GroupUnderTest {
                 .dataIn(dir);
         view = new CountingReplicaService.View(number);
         server = NetNode.start(
-                isSecure ? settings.securedBy(certificate(dir)) : settings,
+                isSecure ? settings.securedBy(Certificates.create(dir)) : settings,
                 Nothing.class,
                 (NodeContext<Nothing, Signal> node) -> service(node, options));
     }
@@ -61,23 +60,6 @@ final class TcpGroupUnderTest implements GroupUnderTest {
                 }
             }
         };
-    }
-
-    /** One for all three, made by the replica that starts first. */
-    private static Tls certificate(Path dir) throws IOException, InterruptedException {
-        var files = new Tls(dir.resolve("nodes.pem"), dir.resolve("nodes.key"), dir.resolve("nodes.pem"));
-        var command = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=nodes"
-                + " -addext subjectAltName=DNS:n0,DNS:n1,DNS:n2 -keyout nodes.key -out nodes.pem";
-        if (!Files.exists(dir.resolve("nodes.pem"))
-                && new ProcessBuilder(command.split(" "))
-                                .directory(dir.toFile())
-                                .inheritIO()
-                                .start()
-                                .waitFor()
-                        != 0) {
-            throw new IOException("no certificate was made by: " + command);
-        }
-        return files;
     }
 
     @Override
