@@ -43,6 +43,7 @@ import dev.gyre.raft.shared.EventLoop;
 import dev.gyre.raft.shared.FoundingRule;
 import dev.gyre.raft.shared.LogMemoryBudget;
 import dev.gyre.raft.shared.SharedResources;
+import dev.gyre.raft.shared.StateBudget;
 import dev.gyre.raft.storage.LogStorage;
 import dev.gyre.raft.storage.SnapshotReader;
 import dev.gyre.raft.storage.SnapshotWriter;
@@ -380,6 +381,10 @@ public final class Group<E> implements JoiningReplica<E> {
                 ? List.of()
                 : Stream.concat(ownProblems().stream(), health.stalls().stream())
                         .toList();
+    }
+
+    StateBudget stateBudget() {
+        return shared.stateBudget();
     }
 
     GroupHealth health() {

@@ -4,6 +4,7 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.health.Section;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.proposal.ProposalRouter;
+import dev.gyre.raft.shared.StateBudget;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -77,5 +78,10 @@ public final class GroupInternals {
     /** Returns the options in effect, which the node's flags and limits may have changed. */
     public RaftOptions<?> options() {
         return group.options();
+    }
+
+    /** Returns the memory budget that the states of the node's groups share. */
+    public StateBudget stateBudget() {
+        return group.stateBudget();
     }
 }
