@@ -153,6 +153,15 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} has not been ready for five minutes."
           description: "Its /health/ready gives the reasons."
+      - alert: GyreGroupNotReady
+        expr: >-
+          gyre_groups_not_ready > 0 and gyre_ready == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Node {{ $labels.node }} cannot serve some of its Raft groups."
+          description: "Its status names them under groupsNotReady, and /health/ready/GROUP gives the reasons."
       - alert: GyreNodeHasProblems
         expr: >-
           gyre_problem > 0 or ignoring (code) gyre_problems > 0

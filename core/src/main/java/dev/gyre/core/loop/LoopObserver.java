@@ -18,4 +18,7 @@ public interface LoopObserver {
 
     /** Called when a call has timed out, before its callbacks run. */
     default void callExpired(String dest) {}
+
+    /** Called when a component guards a promise that it is about to return. */
+    default void guarding() {}
 }

@@ -312,6 +312,7 @@ public final class NodeLoop {
 
     /** Returns a promise with the outcome of another, whose callbacks cannot disturb the code that completes it. */
     <T> Promise<T> guarded(Promise<T> promise) {
+        observer.guarding();
         return scopes.host.relay(promise);
     }
 

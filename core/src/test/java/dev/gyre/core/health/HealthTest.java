@@ -3,8 +3,10 @@ package dev.gyre.core.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.NodeProblem;
+import dev.gyre.core.Problem;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class HealthTest {
@@ -63,5 +65,44 @@ class HealthTest {
         assertThat(health.notReadyReasons())
                 .map(Finding::problem)
                 .containsExactly(NodeProblem.COMMIT_STALLED.problem("10 s"));
+    }
+
+    @Test
+    void furtherGroupCountsForTheNodeOnlyWhileItIsAwaited() {
+        health.addRaftGroup("main");
+        var further = health.addRaftGroup("further");
+        health.notReady(further.component(), new Problem("catching-up", "behind"));
+        further.awaitFor(Duration.ofSeconds(5).toNanos());
+        assertThat(health.notReadyReasons()).map(Finding::code).containsExactly("catching-up");
+
+        advanceTo(5);
+        assertThat(health.notReadyReasons()).isEmpty();
+        assertThat(health.groupsNotReady()).containsOnlyKeys("further");
+        assertThat(health.notReadyReasons("further").orElseThrow()).hasSize(1);
+        assertThat(health.notReadyReasons("main").orElseThrow()).isEmpty();
+    }
+
+    @Test
+    void haltedMachineMakesTheNodeUnreadyOnlyIfItServesNoOtherGroup() {
+        var halt = new Problem("machine-halted", "halted");
+        health.addRaftGroup("main").machineNotReady("machine", halt);
+        health.addRaftGroup("_gyre-catalogue");
+        var tenant = health.addRaftGroup("tenant");
+        assertThat(health.notReadyReasons()).isEmpty();
+
+        tenant.machineNotReady("machine", halt);
+        assertThat(health.notReadyReasons()).map(Finding::problem).containsExactly(halt);
+    }
+
+    @Test
+    void problemOfManyGroupsIsListedOnce() {
+        var findings = IntStream.range(0, 102)
+                .mapToObj(
+                        i -> new Finding("g" + i, Severity.WARNING, new Problem(i < 100 ? "common" : "rare", "text")));
+
+        var summary = Finding.summarize(findings.toList());
+
+        assertThat(summary).map(Problem::code).containsExactly("common", "rare", "rare");
+        assertThat(summary.getFirst().text()).contains("g0", "97");
     }
 }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The network host's share of a node's {@link Health}. On a thread of its own, it checks that the node's files are still
- * there and that its certificate is valid, and logs when a finding of the host appears or ends. It also exports the
+ * there, that its disk has room and that its certificate is valid, and logs when a finding of the host appears or ends. It also exports the
  * health as meters. Thread-safe.
  */
 final class HealthMonitor implements MeterBinder, AutoCloseable {
@@ -45,6 +46,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
     private final ProblemGauges problemGauges;
     private final Thread thread;
     private volatile @Nullable DirectoryStorage storage;
+    private volatile Optional<DiskSpace> space = Optional.empty();
     private volatile double expirySeconds = Double.NaN;
 
     /** The severity with which each component was last logged. Only the monitor's thread uses it. */
@@ -83,6 +85,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
 
     void watch(DirectoryStorage files) {
         storage = files;
+        space = files.folder().map(folder -> new DiskSpace(folder.toFile()));
     }
 
     /** Returns a description of a file that has vanished from the node's folder, if there is one. */
@@ -91,16 +94,23 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
     }
 
     List<Problem> notReadyReasons() {
+        return transition.get().map(List::of).orElseGet(() -> Finding.summarize(health.notReadyReasons()));
+    }
+
+    /** Returns why the node cannot serve a Raft group, or nothing if it does not run that group. */
+    Optional<List<Problem>> notReadyReasons(String group) {
         return transition
                 .get()
                 .map(List::of)
-                .orElseGet(() -> health.notReadyReasons().stream()
-                        .map(Finding::qualified)
-                        .toList());
+                .or(() -> health.notReadyReasons(group).map(Finding::summarize));
+    }
+
+    SortedMap<String, Finding> groupsNotReady() {
+        return health.groupsNotReady();
     }
 
     List<Problem> findings(Severity least) {
-        return health.findings(least).stream().map(Finding::qualified).toList();
+        return Finding.summarize(health.findings(least));
     }
 
     private List<Problem> allProblems() {
@@ -145,6 +155,7 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
             checkFiles()
                     .ifPresent(loss -> findings.add(
                             new Finding("files", Severity.NOT_READY, NodeProblem.FILES_LOST.problem(loss))));
+            space.flatMap(disk -> disk.check(folderWatch::begin)).ifPresent(findings::add);
         } finally {
             folderWatch.end();
         }
@@ -187,7 +198,25 @@ final class HealthMonitor implements MeterBinder, AutoCloseable {
                 "problems",
                 "Problems that need an operator's attention.",
                 tags,
-                () -> health.findings(Severity.WARNING).size());
+                () -> findings(Severity.WARNING).size());
+        gauge(
+                registry,
+                "groups.not.ready",
+                "Raft groups that run at this node, but that it cannot serve.",
+                tags,
+                () -> groupsNotReady().size());
+        gauge(
+                registry,
+                "disk.free.bytes",
+                "Usable space on the disk of the node's folder.",
+                tags,
+                () -> space.map(DiskSpace::freeBytes).orElse(Double.NaN));
+        gauge(
+                registry,
+                "disk.size.bytes",
+                "Size of the disk of the node's folder.",
+                tags,
+                () -> space.map(DiskSpace::totalBytes).orElse(Double.NaN));
         for (var part : Part.values()) {
             gauge(
                     registry,

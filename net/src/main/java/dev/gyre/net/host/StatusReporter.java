@@ -7,6 +7,7 @@ import dev.gyre.core.health.Severity;
 import dev.gyre.net.http.NodeReport;
 import dev.gyre.net.metrics.PrometheusExporter;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Collects a node's readiness, status and metrics for its HTTP ports. Thread-safe. */
@@ -33,6 +34,11 @@ final class StatusReporter implements NodeReport {
     }
 
     @Override
+    public Optional<List<Problem>> notReadyReasons(String group) {
+        return monitor.notReadyReasons(group);
+    }
+
+    @Override
     public List<Problem> notLiveReasons() {
         return monitor.findings(Severity.NOT_LIVE);
     }
@@ -43,6 +49,8 @@ final class StatusReporter implements NodeReport {
         var reasons = notReadyReasons();
         status.put("isReady", reasons.isEmpty());
         reasons.stream().map(Problem::text).forEach(status.putArray("notReady")::add);
+        var groups = status.putObject("groupsNotReady");
+        monitor.groupsNotReady().forEach((name, reason) -> groups.put(name, reason.code()));
         var problems = monitor.findings(Severity.WARNING);
         problems.stream().map(Problem::text).forEach(status.putArray("problems")::add);
         network.warnings().stream().map(Problem::text).forEach(status.putArray("warnings")::add);

@@ -31,6 +31,9 @@ final class HttpRoutes {
 
     private static final Set<String> PROBES = Set.of("/health/live", "/health/ready", "/metrics");
 
+    /** The path of the readiness of a Raft group, without its name. */
+    private static final String GROUP_PROBE = "/health/ready/";
+
     /** The way in which a request is served. */
     sealed interface Route {
         /**
@@ -88,7 +91,8 @@ final class HttpRoutes {
                                     target.group(3))));
         }
         var file = LivePage.file(path);
-        if (!PROBES.contains(path) && (isProbePort || !(path.equals("/status") || file.isPresent()))) {
+        boolean isOfGroup = path.startsWith(GROUP_PROBE);
+        if (!PROBES.contains(path) && !isOfGroup && (isProbePort || !(path.equals("/status") || file.isPresent()))) {
             return reply(notFound(path));
         }
         var method = request.method();
@@ -99,6 +103,12 @@ final class HttpRoutes {
             var allowed = path.equals("/") ? "GET, HEAD, POST" : "GET, HEAD";
             return reply(HttpReply.error(405, ErrorCode.NOT_SUPPORTED, path + " allows only " + allowed)
                     .withHeader("Allow", allowed));
+        }
+        if (isOfGroup) {
+            return new Route.Reply(() -> report.notReadyReasons(path.substring(GROUP_PROBE.length()))
+                    .map(HttpRoutes::health)
+                    .orElseGet(() -> HttpReply.error(
+                            404, ErrorCode.NOT_SUPPORTED, "this node runs no Raft group of that name")));
         }
         return switch (path) {
             case "/health/live" -> new Route.Reply(() -> health(report.notLiveReasons()));
