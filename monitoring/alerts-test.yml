@@ -121,3 +121,15 @@ tests:
         exp_samples:
           - {labels: '{node="n0",code="log-damaged"}', value: 1}
           - {labels: '{node="n1"}', value: 1}
+  - name: a group that is not ready is reported unless its whole node is
+    interval: 1m
+    input_series:
+      - {series: 'gyre_groups_not_ready{node="n0"}', values: 1x40}
+      - {series: 'gyre_ready{node="n0"}', values: 1x40}
+      - {series: 'gyre_groups_not_ready{node="n1"}', values: 1x40}
+      - {series: 'gyre_ready{node="n1"}', values: 0x40}
+    promql_expr_test:
+      - expr: count by (node) (ALERTS{alertname="GyreGroupNotReady",alertstate="firing"})
+        eval_time: 35m
+        exp_samples:
+          - {labels: '{node="n0"}', value: 1}

@@ -21,7 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** The processes of {@link SettingFormsTest}. Each runs until it is killed. */
+/** The processes of {@link SettingFormsTest}. Each prints its settings, and runs until it is killed. */
 final class ConfiguredProgram {
     /** The variable that names the {@link Kind} of the process. */
     static final String KIND = "PROGRAM";

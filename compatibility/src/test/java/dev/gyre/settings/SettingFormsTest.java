@@ -78,6 +78,7 @@ class SettingFormsTest {
             case RAFT_REQUEST_TIMEOUT -> "11s";
             case RAFT_CATCH_UP_TIMEOUT -> "3m";
             case STATE_QUOTA -> "5000";
+            case HALT_AT -> "raft:4711.2";
             case JOB_WORKERS -> "2";
             case JOB_MAX_WORKERS -> "4";
             case JOB_SNAPSHOTS -> "file:" + path("snapshots");
@@ -103,7 +104,9 @@ class SettingFormsTest {
                     case REPLICA -> !setting.isForJob();
                     case LOCAL_JOB -> setting.isForLocalJob();
                     case CLUSTER_JOB, RELEASED_CLUSTER_JOB ->
-                        setting != Setting.STATE_QUOTA && setting.reader() != Setting.Reader.LOCAL_JOB;
+                        setting != Setting.STATE_QUOTA
+                                && setting != Setting.HALT_AT
+                                && setting.reader() != Setting.Reader.LOCAL_JOB;
                 })
                 .toList();
     }

@@ -48,7 +48,9 @@ class SettingsTableTest {
         }
         Files.writeString(GENERATED, page);
 
-        assertThat(PAGE).as("update the page with: cp %s %s", GENERATED, PAGE).hasSameTextualContentAs(GENERATED);
+        assertThat(PAGE)
+                .as("to update the page, run: cp %s %s", GENERATED, PAGE)
+                .hasSameTextualContentAs(GENERATED);
     }
 
     @Test

@@ -192,6 +192,13 @@ public enum Setting {
             "a share of the heap",
             "ReplicaSpec.withQuota",
             "the size at which a replica's state may no longer grow, unless it is 0"),
+    HALT_AT(
+            Reader.REPLICA,
+            Scope.UNLESS_OWN,
+            Form.NAME,
+            "none",
+            "",
+            "halt a Replica's machine before a call that never returns, such as raft:4711.2"),
     JOIN(
             Reader.REPLICA,
             Scope.SERVICE,
