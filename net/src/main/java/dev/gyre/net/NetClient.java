@@ -8,11 +8,13 @@ import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.channel.HostResolver;
 import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.client.CallDispatcher;
+import dev.gyre.net.client.ClientThread;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Supplier;
 
 /**
  * A client of a service that runs on one or more nodes. It finds a node that can serve, and fails over to another when
@@ -130,12 +132,27 @@ public final class NetClient<M> implements AutoCloseable {
      * @throws IllegalStateException if Netty is older than 4.2.7
      */
     public static <M> NetClient<M> to(String addresses, Class<M> payloads, NetClientOptions options) {
+        return create(addresses, payloads, options, () -> new ClientThread(new HostResolver()));
+    }
+
+    /**
+     * Creates a client that shares its thread with others, so that its callbacks must not wait for any client.
+     *
+     * @hidden
+     */
+    @Internal
+    public static <M> NetClient<M> onSharedThread(String addresses, Class<M> payloads, NetClientOptions options) {
+        return create(addresses, payloads, options, ClientThread::shared);
+    }
+
+    private static <M> NetClient<M> create(
+            String addresses, Class<M> payloads, NetClientOptions options, Supplier<ClientThread> thread) {
         NettyVersion.check();
         var nodes = Arrays.stream(addresses.split(",", -1))
                 .map(each -> parseAddress(each.strip()))
                 .toList();
         var types = PayloadTypes.of(payloads).requireWire();
-        return new NetClient<>(new CallDispatcher<>(nodes, new HostResolver(), types, options));
+        return new NetClient<>(new CallDispatcher<>(nodes, thread.get(), types, options));
     }
 
     private static Address parseAddress(String text) {
@@ -210,6 +227,27 @@ public final class NetClient<M> implements AutoCloseable {
      */
     public CompletableFuture<Outcome<M>> ask(M request, Duration timeout) {
         return dispatcher.start(request, timeout, true);
+    }
+
+    /**
+     * Sends a request like {@link #ask} if it is repeatable, and otherwise like {@link #call}. The requests of each
+     * route choose their node independently of the others, and do not wait for a ping.
+     *
+     * @hidden
+     */
+    @Internal
+    public CompletableFuture<Outcome<M>> send(String route, M request, Duration timeout, boolean isRepeatable) {
+        return dispatcher.start(route, request, timeout, isRepeatable);
+    }
+
+    /**
+     * Moves a route to a node, if that can be reached. Only the {@link #eventLoop} may call this.
+     *
+     * @hidden
+     */
+    @Internal
+    public void prefer(String route, String nodeId) {
+        dispatcher.prefer(route, nodeId);
     }
 
     /**

@@ -8,6 +8,7 @@ import dev.gyre.replica.client.SimulatedTransport;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 
 /**
@@ -77,7 +78,30 @@ public final class NodeClient<C, R> {
      * @since 0.3.0
      */
     public void onSessionEnd(LongConsumer listener) {
-        core.onSessionEnd(session -> core.transport().soon(() -> listener.accept(session)));
+        onSessionState((state, session) -> {
+            if (state == SessionState.LOST) {
+                listener.accept(session);
+            }
+        });
+    }
+
+    /**
+     * Registers a listener for the state of the session, as {@link ReplicaClient#onSessionState} does. It runs on this
+     * client's thread, and so is late if that is blocked.
+     *
+     * @since 0.4.0
+     */
+    public void onSessionState(ObjLongConsumer<SessionState> listener) {
+        core.monitor().addListener((state, session) -> core.transport().soon(() -> listener.accept(state, session)));
+    }
+
+    /**
+     * Returns a client of another group, as {@link ReplicaClient#inGroup} does.
+     *
+     * @since 0.4.0
+     */
+    public <D, Q> NodeClient<D, Q> inGroup(String name, ReplicaSpec<D, Q, ?> spec) {
+        return new NodeClient<>(new ClientCore<>(core.transport(), name, spec.codecs()));
     }
 
     /** Returns a promise of the index of the latest command, as {@link ReplicaClient#index} does. */

@@ -3,21 +3,25 @@ package dev.gyre.replica;
 import dev.gyre.admin.Cluster;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
-import dev.gyre.net.NetClient;
 import dev.gyre.net.NetClientOptions;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.client.ClientCore;
 import dev.gyre.replica.state.Codecs;
+import dev.gyre.replica.thread.AlarmClock;
 import dev.gyre.replica.thread.FutureBridge;
-import dev.gyre.replica.thread.NetTransport;
+import dev.gyre.replica.thread.OrderedListener;
+import dev.gyre.replica.thread.RemoteTransport;
 import dev.gyre.replica.thread.WatchThread;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +50,9 @@ import org.slf4j.LoggerFactory;
  * later ones, and is never applied after them. Futures are completed on a virtual thread, and their callbacks may block:
  * the others are then completed on further threads. Cancelling a future does not cancel its command.
  *
+ * <p>The clients of a JVM share a few threads. Those with equal addresses, options and credentials also share one
+ * connection to each node, whichever groups they use, so a further client costs little more than its session.
+ *
  * @param <C> the type of the commands
  * @param <R> the type of the replies and events
  */
@@ -57,11 +64,15 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
     private final Duration timeout;
     private final Runnable release;
 
+    /** The open results of {@link #inGroup}, by their bridges. */
+    private final Map<FutureBridge, ReplicaClient<?, ?>> derived = new ConcurrentHashMap<>();
+
     ReplicaClient(FutureBridge bridge, ClientCore<C, R> core, Duration timeout, Runnable release) {
         this.timeout = timeout;
         this.bridge = bridge;
         this.core = core;
         this.release = release;
+        core.monitor().use(new AlarmClock());
     }
 
     /**
@@ -110,15 +121,26 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
     private static <C, R> ReplicaClient<C, R> connect(
             String addresses, String group, Codecs<C, R> codecs, NetClientOptions chosen, Duration timeout) {
         var options = chosen.withDiscovery(chosen.discoversMembers() || chosen.followsLeader());
-        var transport = new NetTransport(
-                NetClient.to(addresses, Wire.class, options),
-                codecs.json(),
-                () -> NetClient.to(addresses, ReplicaProtocol.class, options));
+        var transport = new RemoteTransport(addresses, options, codecs.json());
         return new ReplicaClient<>(
-                new FutureBridge(transport, transport, () -> false),
-                new ClientCore<>(transport, group, codecs),
-                timeout,
-                transport::close);
+                transport.newBridge(), new ClientCore<>(transport, group, codecs), timeout, transport::close);
+    }
+
+    /**
+     * Returns a new client of another group of the same cluster. It has a session of its own, and uses the connections,
+     * the credentials and the timeout of this client. That of a {@link Replica} reaches only the groups of its node.
+     * Keep the result for as long as the group is in use. It is closed with this client at the latest.
+     *
+     * @param name the name of the group, which is not checked until the first request
+     * @throws IllegalArgumentException if the types cannot be converted to JSON
+     * @since 0.4.0
+     */
+    public final <D, Q> ReplicaClient<D, Q> inGroup(String name, ReplicaSpec<D, Q, ?> spec) {
+        var other = new ClientCore<>(core.transport(), name, spec.codecs());
+        var fork = bridge.fork();
+        var client = new ReplicaClient<>(fork, other, timeout, () -> derived.remove(fork));
+        derived.put(fork, client);
+        return client;
     }
 
     /**
@@ -137,7 +159,7 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
      * @throws IllegalArgumentException if the timeout is not positive, or the command cannot be encoded
      */
     public final CompletableFuture<R> submit(C command, Duration timeout) {
-        return bridge.submit(core, core.encode(command), ClientCore.requirePositive(timeout));
+        return bridge.submit(core::submit, core.encode(command), ClientCore.requirePositive(timeout), core::decode);
     }
 
     /**
@@ -145,11 +167,13 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
      * this call. Nothing is written to the log. The client retries until its timeout. If the query throws, the future
      * fails with {@link ErrorCode#ABORT}.
      *
+     * <p>A query that has no answer after the {@linkplain NetClientOptions#withAttemptTimeout attempt timeout} also goes
+     * to the next member, at intervals that double. The first answer counts, however late it is.
+     *
      * @throws IllegalArgumentException if the command cannot be encoded
      */
     public final CompletableFuture<R> query(C command) {
-        var encoded = core.encode(command);
-        return bridge.call(() -> core.query(encoded, timeout).map(Indexed::value));
+        return bridge.submit(core::query, core.encode(command), timeout, core::decode);
     }
 
     /**
@@ -159,20 +183,40 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
      * @since 0.3.0
      */
     public final CompletableFuture<Indexed<R>> queryIndexed(C command) {
-        var encoded = core.encode(command);
-        return bridge.call(() -> core.query(encoded, timeout));
+        return bridge.submit(core::query, core.encode(command), timeout, core::decodeIndexed);
     }
 
     /**
      * Registers a listener for the end of this client's {@linkplain Context#session session}, when it has expired or
      * been evicted, or the state has been restored. Whatever the machine has {@linkplain Machine#sessionEnded tied to it}
-     * is then gone. The client notices this when it next uses the session, and opens a new one for further commands.
+     * is then gone. This is the state {@link SessionState#LOST}, which may be reported after another client has taken
+     * over. To stop before that, use {@link #onSessionState}.
      *
      * @param listener receives the id of the session, on a virtual thread of its own
      * @since 0.3.0
      */
     public final void onSessionEnd(LongConsumer listener) {
-        bridge.execute(() -> core.onSessionEnd(session -> Thread.startVirtualThread(() -> listener.accept(session))));
+        core.monitor().addListener((state, session) -> {
+            if (state == SessionState.LOST) {
+                Thread.startVirtualThread(() -> listener.accept(session));
+            }
+        });
+    }
+
+    /**
+     * Registers a listener for the state of this client's session, starting with that of the open one. If the machine
+     * overrides {@link Machine#sessionEnded}, the listener receives {@link SessionState#SUSPENDED} a third of the session
+     * timeout before the session can expire, even if the network or the thread of a node hangs.
+     *
+     * <p>This assumes that no member's clock runs half as fast again as the client's, and that the client's process is
+     * not paused for that third. An eviction, a restore and a shortened timeout can end a session without this warning.
+     *
+     * @param listener receives each state and the id of its session, in order, on a virtual thread. It receives the next
+     *     only after it has returned, and nothing for {@link #close}.
+     * @since 0.4.0
+     */
+    public final void onSessionState(ObjLongConsumer<SessionState> listener) {
+        core.monitor().addListener(new OrderedListener(listener));
     }
 
     /**
@@ -180,7 +224,7 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
      * events of all commands that are submitted once the future has completed.
      */
     public final CompletableFuture<Long> index() {
-        return bridge.call(() -> core.index(timeout));
+        return bridge.call(() -> core.index(timeout), timeout);
     }
 
     /**
@@ -210,12 +254,22 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
      */
     @Override
     public void close() {
-        try {
-            bridge.call(core::close).join();
-        } catch (CompletionException e) {
-            log.debug("the session could not be closed, and will expire instead", e);
-        }
+        closeSessions().join();
         bridge.end(RaftProblem.CLIENT_CLOSED.problem("the client has been closed"));
         release.run();
+    }
+
+    private CompletableFuture<?> closeSessions() {
+        var closing = new ArrayList<CompletableFuture<?>>();
+        derived.values().forEach(client -> closing.add(client.closeSessions()));
+        CompletableFuture<?> own = bridge.call(core::close, ClientCore.CLOSE_TIMEOUT);
+        // A future that derives from the bridge's refuses to be joined inside a machine.
+        return own.handle((done, failure) -> {
+                    if (failure != null) {
+                        log.debug("the session could not be closed, and will expire instead", failure);
+                    }
+                    return true;
+                })
+                .thenCompose(done -> CompletableFuture.allOf(closing.toArray(CompletableFuture<?>[]::new)));
     }
 }

@@ -3,11 +3,13 @@ package dev.gyre.core.security;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The security settings of a client: the certificate authorities that it trusts, and the certificate or bearer token
@@ -31,16 +33,19 @@ public final class ClientCredentials {
 
     private record KeyFiles(Path certificate, Path key) {}
 
+    /** @param source the token itself, or its file */
+    private record Token(Object source, Supplier<String> current) {}
+
     private final Optional<Path> authorities;
     private final Optional<KeyFiles> keyFiles;
     private final Optional<SSLContext> context;
-    private final Optional<Supplier<String>> token;
+    private final Optional<Token> token;
 
     private ClientCredentials(
             Optional<Path> authorities,
             Optional<KeyFiles> keyFiles,
             Optional<SSLContext> context,
-            Optional<Supplier<String>> token) {
+            Optional<Token> token) {
         this.authorities = authorities;
         this.keyFiles = keyFiles;
         this.context = context;
@@ -125,7 +130,7 @@ public final class ClientCredentials {
      */
     public ClientCredentials withToken(String token) {
         var valid = checked(token, "the token");
-        return new ClientCredentials(authorities, keyFiles, context, Optional.of(() -> valid));
+        return new ClientCredentials(authorities, keyFiles, context, Optional.of(new Token(valid, () -> valid)));
     }
 
     /**
@@ -137,7 +142,7 @@ public final class ClientCredentials {
      */
     public ClientCredentials withTokenFile(Path file) {
         var current = new Reloading<>(List.of(file), () -> checked(TextFile.read(file), "the content of " + file));
-        return new ClientCredentials(authorities, keyFiles, context, Optional.of(current::get));
+        return new ClientCredentials(authorities, keyFiles, context, Optional.of(new Token(file, current::get)));
     }
 
     private static String checked(String text, String source) {
@@ -151,7 +156,7 @@ public final class ClientCredentials {
 
     /** Returns the bearer token, if there is one. For a token file, this is its current content. */
     public Optional<String> token() {
-        return token.map(Supplier::get);
+        return token.map(own -> own.current.get());
     }
 
     /**
@@ -176,5 +181,23 @@ public final class ClientCredentials {
             engine.setSSLParameters(parameters);
             return engine;
         });
+    }
+
+    /**
+     * Returns whether the other credentials have the same files, and the same token if that is not in a file.
+     *
+     * @since 0.4.0
+     */
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof ClientCredentials that
+                && authorities.equals(that.authorities)
+                && keyFiles.equals(that.keyFiles)
+                && token.map(Token::source).equals(that.token.map(Token::source));
+    }
+
+    @Override
+    public int hashCode() {
+        return Objects.hash(authorities, keyFiles); // without the token, because toString prints this number
     }
 }

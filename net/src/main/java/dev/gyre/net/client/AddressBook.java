@@ -50,6 +50,13 @@ final class AddressBook {
             return !isLearned() || connections.values().stream().anyMatch(NodeConnection::isConnected);
         }
 
+        /** Returns whether this is known to be an address of a node. */
+        boolean leadsTo(String nodeId) {
+            return nodeId.equals(memberId)
+                    || connections.values().stream()
+                            .anyMatch(connection -> connection.nodeId().equals(nodeId));
+        }
+
         private boolean isOf(Member member) {
             return member.address().equals(address) && (memberId == null || memberId.equals(member.id()));
         }

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The state of one request, from its first attempt to its outcome. For the client's event loop. */
 final class Call<M> {
     private final CompletableFuture<Outcome<M>> result = new CompletableFuture<>();
+    private final @Nullable String route;
     private final RequestBody body;
     private final Duration timeout;
     private final boolean isRepeatable;
@@ -34,8 +35,10 @@ final class Call<M> {
     private boolean wasRedirectedImmediately;
 
     private boolean isFinished;
+    private int pauses;
 
-    Call(RequestBody body, boolean isRepeatable, Duration timeout, Duration attemptTimeout) {
+    Call(@Nullable String route, RequestBody body, boolean isRepeatable, Duration timeout, Duration attemptTimeout) {
+        this.route = route;
         this.body = body;
         this.timeout = timeout;
         this.isRepeatable = isRepeatable;
@@ -66,6 +69,16 @@ final class Call<M> {
 
     Duration timeout() {
         return timeout;
+    }
+
+    /** Returns the name of the call's {@linkplain Routes route}, if it has one. */
+    @Nullable String route() {
+        return route;
+    }
+
+    /** Counts a pause before a retry, and returns its number, from 1. */
+    int countPause() {
+        return ++pauses;
     }
 
     RequestBody body() {

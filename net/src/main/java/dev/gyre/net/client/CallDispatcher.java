@@ -10,14 +10,9 @@ import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.loop.LeaderHint;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetClientOptions;
-import dev.gyre.net.channel.HostResolver;
 import dev.gyre.net.client.NodeConnection.Attempt;
 import dev.gyre.net.gateway.ClientFrame;
 import io.netty.channel.EventLoop;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,6 +27,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes the requests of one client from their first attempt to their outcome.
@@ -59,14 +55,17 @@ public final class CallDispatcher<M> implements AutoCloseable {
     /** A silent connection is replaced after this many attempt timeouts, in case only the connection is broken. */
     private static final int PROBE_TIMEOUT_FACTOR = 3;
 
-    private static final long SHUTDOWN_SECONDS = 1;
+    /** The pauses of a call with a route grow to this multiple, because a thousand routes may be waiting together. */
+    private static final int MAX_PAUSE_FACTOR = 8;
+
     private static final String CLOSED = "this client is closed";
 
     private final PayloadTypes<M> types;
     private final Duration attemptTimeout;
-    private final EventLoopGroup thread;
+    private final ClientThread thread;
     private final EventLoop loop;
     private final NodeRouter router;
+    private final Routes routes;
     private final LazyTimers timers;
     private final boolean followsLeader;
     private final AtomicInteger unfinishedCount = new AtomicInteger();
@@ -83,13 +82,12 @@ public final class CallDispatcher<M> implements AutoCloseable {
     /** The calls that wait for a responsive node. */
     private final SequencedSet<Call<M>> unsent = new LinkedHashSet<>();
 
-    /** Creates a dispatcher, which closes {@code resolver} when it is closed itself. */
-    public CallDispatcher(List<Address> nodes, HostResolver resolver, PayloadTypes<M> types, NetClientOptions options) {
+    /** Creates a dispatcher, which releases {@code thread} when it is closed. */
+    public CallDispatcher(List<Address> nodes, ClientThread thread, PayloadTypes<M> types, NetClientOptions options) {
         this.types = types;
         this.attemptTimeout = options.attemptTimeout();
-        this.thread = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory("gyre-client", true), NioIoHandler.newFactory());
-        this.loop = thread.next();
+        this.thread = thread;
+        this.loop = thread.loop();
         this.timers = new LazyTimers(loop);
         this.followsLeader = options.followsLeader();
         var config = new NodeConnection.Config(
@@ -100,11 +98,12 @@ public final class CallDispatcher<M> implements AutoCloseable {
         var events = new ConnectionEvents();
         this.router = new NodeRouter(
                 nodes,
-                resolver,
+                thread.resolver(),
                 loop,
                 attemptTimeout.dividedBy(2),
                 (address, ip, expectedId) -> new NodeConnection(address, ip, expectedId, config, events),
                 this::sendUnsent);
+        this.routes = new Routes(router);
     }
 
     /**
@@ -114,6 +113,12 @@ public final class CallDispatcher<M> implements AutoCloseable {
      * @throws IllegalArgumentException if the timeout is not positive, or the request cannot be serialized
      */
     public CompletableFuture<Outcome<M>> start(M request, Duration timeout, boolean isRepeatable) {
+        return start(null, request, timeout, isRepeatable);
+    }
+
+    /** Starts a call, on a {@linkplain Routes route} unless that is null. */
+    public CompletableFuture<Outcome<M>> start(
+            @Nullable String route, M request, Duration timeout, boolean isRepeatable) {
         if (!timeout.isPositive()) {
             throw new IllegalArgumentException("the timeout of a call must be positive, but was " + timeout);
         }
@@ -127,7 +132,7 @@ public final class CallDispatcher<M> implements AutoCloseable {
             unfinishedCount.decrementAndGet();
             return failed(ErrorCode.TEMPORARILY_UNAVAILABLE, MAX_CALLS + " calls of this client are already waiting");
         }
-        var call = new Call<M>(body, isRepeatable, timeout, firstAttemptTimeout(timeout));
+        var call = new Call<M>(route, body, isRepeatable, timeout, firstAttemptTimeout(timeout));
         submitted.add(call);
         // If the client is still open now, the task that closes it will find the call.
         if (isClosed.get() && submitted.remove(call)) {
@@ -147,6 +152,11 @@ public final class CallDispatcher<M> implements AutoCloseable {
     /** Returns the thread that completes the calls. */
     public ScheduledExecutorService eventLoop() {
         return loop;
+    }
+
+    /** Sends the later calls of a route to a node, if that can be reached. Only the event loop may call this. */
+    public void prefer(String route, String nodeId) {
+        routes.prefer(route, nodeId);
     }
 
     /** Leaves time for a second attempt. */
@@ -174,7 +184,9 @@ public final class CallDispatcher<M> implements AutoCloseable {
         if (call.isFinished()) {
             return;
         }
-        var connection = unsent.isEmpty() && !isClosed.get() ? router.find() : Optional.<NodeConnection>empty();
+        var connection = isClosed.get()
+                ? Optional.<NodeConnection>empty()
+                : routes.find(call.route()).or(() -> unsent.isEmpty() ? router.find() : Optional.empty());
         if (connection.isPresent()) {
             send(call, connection.get());
         } else {
@@ -184,7 +196,8 @@ public final class CallDispatcher<M> implements AutoCloseable {
     }
 
     private void sendAfterPause(Call<M> call) {
-        var unused = loop.schedule(() -> send(call), RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        int factor = call.route() == null ? 1 : Math.min(call.countPause(), MAX_PAUSE_FACTOR);
+        var unused = loop.schedule(() -> send(call), factor * RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void sendUnsent() {
@@ -210,15 +223,20 @@ public final class CallDispatcher<M> implements AutoCloseable {
     private LazyTimers.Timer startAttemptTimer(Call<M> call, Attempt attempt) {
         Runnable retry = () -> {
             call.attemptTimedOut();
-            router.leave(attempt.connection());
+            timedOut(call, attempt);
             send(call);
         };
         return timers.after(call.attemptTimeout(), retry);
     }
 
+    private void timedOut(Call<M> call, Attempt attempt) {
+        attempt.connection().suspect();
+        routes.leave(call.route(), attempt.connection());
+    }
+
     private void expire(Call<M> call) {
         var outcome = call.outcomeWithoutReply(router.describeFailures());
-        call.openAttempts().forEach(attempt -> router.leave(attempt.connection()));
+        call.openAttempts().forEach(attempt -> timedOut(call, attempt));
         finish(call, outcome);
     }
 
@@ -235,21 +253,17 @@ public final class CallDispatcher<M> implements AutoCloseable {
         call.finish(outcome);
     }
 
-    /** Completes all unfinished calls, and stops the event loop. Waits for it unless called on it. */
+    /** Completes all unfinished calls, and releases the event loop. Waits for it unless called on it. */
     @Override
     public void close() {
         if (isClosed.getAndSet(true)) {
             return;
         }
-        loop.execute(() -> {
+        thread.release(() -> {
             takeSubmitted();
             List.copyOf(taken).forEach(call -> finish(call, call.outcomeWithoutReply(CLOSED)));
             router.close();
         });
-        var terminated = thread.shutdownGracefully(0, SHUTDOWN_SECONDS, TimeUnit.SECONDS);
-        if (!loop.inEventLoop()) {
-            terminated.awaitUninterruptibly();
-        }
     }
 
     private final class ConnectionEvents implements NodeConnection.Listener {
@@ -276,7 +290,8 @@ public final class CallDispatcher<M> implements AutoCloseable {
 
         @Override
         public void recommended(NodeConnection from, String nodeId) {
-            if (followsLeader) {
+            // A recommendation does not say which route it is for.
+            if (followsLeader && routes.isEmpty()) {
                 router.prefer(from, nodeId);
             }
         }
@@ -322,13 +337,13 @@ public final class CallDispatcher<M> implements AutoCloseable {
                 refused(attempt, error.problem());
             } else if (outcome instanceof Outcome.Unknown<M>(var error)
                     && (error.code().equals(ErrorCode.TIMEOUT) || error.code().equals(ErrorCode.CRASH))) {
-                router.leave(attempt.connection()); // the node may be cut off from the others
+                routes.leave(call.route(), attempt.connection()); // the node may be cut off from the others
                 inDoubt(attempt, error);
             } else {
                 var unused = call.ended(attempt);
                 finish(call, outcome);
                 if (outcome instanceof Outcome.Ok) {
-                    router.served(attempt.connection());
+                    routes.served(call.route(), attempt.connection());
                 }
             }
         }
@@ -359,8 +374,8 @@ public final class CallDispatcher<M> implements AutoCloseable {
                 return;
             }
             var leader = LeaderHint.leaderIn(reason.text());
-            if (leader.isEmpty()) {
-                router.leave(attempt.connection());
+            if (leader.isEmpty() || call.route() != null) {
+                routes.leave(call.route(), attempt.connection());
                 sendAfterPause(call);
                 return;
             }

@@ -133,6 +133,7 @@ final class NodeConnection {
     private long heardNanos;
     private boolean isPingUnknown;
     private boolean isRetired;
+    private boolean isSuspected;
     private String nodeId = "";
     private @Nullable MemberList members;
 
@@ -162,6 +163,16 @@ final class NodeConnection {
     /** Returns whether the connection is open, and the node has answered on it. */
     boolean isConnected() {
         return hasAnswered;
+    }
+
+    /** Returns whether the node is connected, and has sent something since it was last {@linkplain #suspect suspected}. */
+    boolean isUsable() {
+        return hasAnswered && !isSuspected && !isRetired;
+    }
+
+    /** Records that a request has had no reply in time. */
+    void suspect() {
+        isSuspected = true;
     }
 
     boolean isResponsive() {
@@ -389,6 +400,7 @@ final class NodeConnection {
 
     private void receive(ClientFrame reply) {
         hasAnswered = true;
+        isSuspected = false;
         heardNanos = System.nanoTime();
         var handler = open.remove(reply.id());
         boolean wasProbing = endProbe();

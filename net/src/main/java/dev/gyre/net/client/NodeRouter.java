@@ -87,6 +87,7 @@ final class NodeRouter implements AutoCloseable {
     private long refreshVisits;
 
     private int nextMember;
+    private boolean connectsAll;
     private boolean isClosed;
 
     /**
@@ -146,7 +147,7 @@ final class NodeRouter implements AutoCloseable {
     private void resolved(Target target, List<InetAddress> found) {
         target.isResolving = false;
         boolean isAwaited = target.equals(resolving);
-        if (!book.contains(target)) {
+        if (isClosed || !book.contains(target)) {
             return;
         }
         if (found.isEmpty()) {
@@ -307,13 +308,34 @@ final class NodeRouter implements AutoCloseable {
 
     private void identify(Target target, List<InetAddress> found) {
         target.isIdentifying = false;
-        if (!found.isEmpty() && !isClosed && (target.isLearned() ? book.contains(target) : preferred != null)) {
+        if (!found.isEmpty()
+                && !isClosed
+                && (target.isLearned() ? book.contains(target) : preferred != null || connectsAll)) {
             update(target, found);
             target.connections.values().stream()
                     .filter(connection -> !connection.equals(current))
                     .toList()
                     .forEach(NodeConnection::probe);
         }
+    }
+
+    /** Returns the usable connections, and starts to connect to the nodes that have none. */
+    Stream<NodeConnection> connectAll() {
+        connectsAll = true;
+        long now = System.nanoTime();
+        var usable = connections().filter(NodeConnection::isUsable).toList();
+        for (var target : book.targets().toList()) {
+            if (now - target.nextProbeNanos >= 0
+                    && usable.stream().noneMatch(connection -> target.leadsTo(connection.nodeId()))) {
+                target.nextProbeNanos = now + TimeUnit.MILLISECONDS.toNanos(MAX_PAUSE_MILLIS);
+                identify(target);
+            }
+        }
+        return usable.stream();
+    }
+
+    boolean isCurrent(NodeConnection connection) {
+        return connection.equals(current);
     }
 
     private Stream<NodeConnection> connections() {
@@ -402,6 +424,9 @@ final class NodeRouter implements AutoCloseable {
         isClosed = true;
         // An event loop of Netty 4.2.7 does not close its sockets if it is shut down while it runs tasks.
         connections().forEach(NodeConnection::retire);
-        resolver.close();
+        choose(null);
+        if (refreshTimer != null) {
+            refreshTimer.cancel(false);
+        }
     }
 }

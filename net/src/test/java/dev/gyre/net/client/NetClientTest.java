@@ -148,7 +148,8 @@ class NetClientTest {
             when(names.lookUp("kv")).thenReturn(CompletableFuture.completedFuture(both));
             var addresses = List.of(new Address("slow", port), new Address("kv", port));
             try (var leader = NetNode.start(settings, Msg.class, Msg.Node::new);
-                    var client = new CallDispatcher<>(addresses, names, PayloadTypes.of(Msg.class), QUICK)) {
+                    var client = new CallDispatcher<>(
+                            addresses, new ClientThread(names), PayloadTypes.of(Msg.class), QUICK)) {
                 assertThat(client.start(ECHO, PATIENCE, false).get()).isEqualTo(ECHOED);
                 assertThat(leader.status().clients()).isEqualTo(1);
             }

@@ -12,10 +12,12 @@ import dev.gyre.replica.state.Codecs;
 import dev.gyre.replica.wire.Answer;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -29,10 +31,11 @@ public final class ClientCore<C, R> {
     /** The time after which a client gives up, unless the application chooses another: enough for many failovers. */
     public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
-    /** The five seconds for which a member lets a watch wait, and the time of an ordinary attempt. */
-    private static final Duration WATCH_TIMEOUT = Exchange.ATTEMPT_TIMEOUT.plusSeconds(5);
+    /** The time for which a member lets a watch wait. */
+    private static final Duration WATCH_WAIT = Duration.ofSeconds(5);
 
-    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
+    /** The time for which a client tries to close its session. */
+    public static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
     /** The next events of a watch, which are complete up to {@code index}. */
     public record Page<R>(long identity, long index, List<Published<R>> events) {}
@@ -43,14 +46,23 @@ public final class ClientCore<C, R> {
     private final Transport transport;
     private final String group;
     private final Codecs<C, R> codecs;
+    private final SessionMonitor monitor;
     private final Commands commands;
+    private final Queries queries;
+
+    /** The unfinished requests other than commands, whose retries must end when the client is closed. */
+    private final Set<Exchange> exchanges = new LinkedHashSet<>();
+
+    private boolean isClosed;
 
     /** @param group the name of the group in requests */
     public ClientCore(Transport transport, String group, Codecs<C, R> codecs) {
         this.transport = transport;
         this.group = group;
         this.codecs = codecs;
-        commands = new Commands(transport, group);
+        monitor = new SessionMonitor(transport);
+        commands = new Commands(transport, group, monitor);
+        queries = new Queries(transport, group, this::start);
     }
 
     /**
@@ -79,6 +91,11 @@ public final class ClientCore<C, R> {
         return readable(() -> codecs.decodeReply(applied.reply()));
     }
 
+    /** Decodes the reply to a query, on any thread. */
+    public Outcome<Indexed<R>> decodeIndexed(Answer.Applied applied) {
+        return decode(applied).map(value -> new Indexed<>(applied.index(), value));
+    }
+
     private static <T> Outcome<T> readable(Supplier<T> decoder) {
         try {
             return new Outcome.Ok<>(decoder.get());
@@ -92,33 +109,43 @@ public final class ClientCore<C, R> {
     }
 
     public Promise<R> submit(byte[] command, Duration timeout) {
-        var reply = new Promise<R>();
-        submit(new Submission(command, timeout) {
+        return promise(commands::submit, command, timeout, this::decode);
+    }
+
+    public void query(Submission query) {
+        queries.submit(query);
+    }
+
+    public Promise<Indexed<R>> query(byte[] command, Duration timeout) {
+        return promise(queries::submit, command, timeout, this::decodeIndexed);
+    }
+
+    private <T> Promise<T> promise(
+            Consumer<Submission> sender,
+            byte[] command,
+            Duration timeout,
+            Function<Answer.Applied, Outcome<T>> decoder) {
+        var reply = new Promise<T>();
+        sender.accept(new Submission(command, timeout) {
             @Override
             protected void completed(Outcome<Answer.Applied> outcome) {
                 // The application's callback may submit further commands, or throw.
-                transport.soon(() -> reply.complete(outcome.flatMap(ClientCore.this::decode)));
+                transport.soon(() -> reply.complete(outcome.flatMap(decoder)));
             }
         });
         return reply;
     }
 
-    /** Registers a listener for the ids of the sessions that end before the client closes them. */
-    public void onSessionEnd(LongConsumer listener) {
-        commands.onSessionEnd(listener);
-    }
-
-    public Promise<Indexed<R>> query(byte[] command, Duration timeout) {
-        return convert(ask(new Wire.Query(group, command), timeout), reply -> {
-            var applied = (Answer.Applied) ((Wire.Answers) reply).answers().getFirst();
-            return new Indexed<>(applied.index(), codecs.decodeReply(applied.reply()));
-        });
+    /** Returns the monitor of this client's sessions, on any thread. */
+    public SessionMonitor monitor() {
+        return monitor;
     }
 
     /** Returns a promise of the index of the latest command. */
     public Promise<Long> index(Duration timeout) {
+        var request = new Wire.Watch(group, "", OptionalLong.empty(), false);
         return convert(
-                ask(new Wire.Watch(group, "", OptionalLong.empty(), false), timeout),
+                start(Exchange.within(transport, request, timeout, transport.nowNanos())),
                 reply -> pageIn(reply).index());
     }
 
@@ -129,8 +156,9 @@ public final class ClientCore<C, R> {
      */
     public Poll<R> poll(String prefix, long after, long identity) {
         var request = new Wire.Watch(group, prefix, OptionalLong.of(after), identity == 0);
-        var exchange = new Exchange(transport, request, WATCH_TIMEOUT);
-        var page = Promises.andThen(convert(exchange.start(), this::pageIn), next -> {
+        var exchange = Exchange.repeating(
+                transport, request, transport.attemptTimeout().plus(WATCH_WAIT));
+        var page = Promises.andThen(convert(start(exchange), this::pageIn), next -> {
             if (identity != 0 && next.identity != 0 && next.identity != identity) {
                 throw RpcError.definite(
                         ReplicaProtocol.EVENTS_DISCARDED,
@@ -142,19 +170,22 @@ public final class ClientCore<C, R> {
         return new Poll<>(page, () -> exchange.abandon(new RpcError(ErrorCode.ABORT, "the watch has been closed")));
     }
 
+    /** Closes the session and stops all retries. The caller has to fail the requests that are still unanswered. */
     public Promise<?> close() {
+        isClosed = true;
+        exchanges.forEach(Exchange::stop);
+        exchanges.clear();
         return commands.close(CLOSE_TIMEOUT);
     }
 
-    private Promise<Wire> ask(Wire.Request request, Duration timeout) {
-        var exchange = new Exchange(transport, request, Exchange.attemptWithin(timeout));
-        var cancelTimeout = transport.after(
-                timeout,
-                () -> exchange.abandon(new RpcError(
-                        ErrorCode.TEMPORARILY_UNAVAILABLE,
-                        exchange.lastError().prefixed("no member has answered within " + timeout + ": "))));
+    private Promise<Wire> start(Exchange exchange) {
+        if (isClosed) {
+            exchange.stop();
+        } else {
+            exchanges.add(exchange);
+        }
         var reply = exchange.start();
-        reply.whenDone(outcome -> cancelTimeout.run());
+        reply.whenDone(outcome -> exchanges.remove(exchange));
         return reply;
     }
 

@@ -10,9 +10,8 @@ import dev.gyre.raft.admin.Promises;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,14 +28,16 @@ final class Commands {
     /** Commands whose deadlines are this close share one pass over the queue. */
     private static final long TIMEOUT_PRECISION_NANOS = Duration.ofMillis(10).toNanos();
 
-    private static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
-
     private final Transport transport;
     private final String group;
     private final ArrayDeque<Submission> waiting = new ArrayDeque<>();
-    private final List<LongConsumer> endListeners = new ArrayList<>();
+    private final SessionMonitor monitor;
     private @Nullable Session session;
     private @Nullable Exchange opening;
+
+    /** Closes a session that the client has given up. None of its commands may be applied after those of the next. */
+    private @Nullable Exchange discarding;
+
     private boolean isSendScheduled;
     private boolean isClosed;
 
@@ -46,14 +47,10 @@ final class Commands {
     private @Nullable Runnable cancelTimer;
     private long timerNanos;
 
-    Commands(Transport transport, String group) {
+    Commands(Transport transport, String group, SessionMonitor monitor) {
+        this.monitor = monitor;
         this.transport = transport;
         this.group = group;
-    }
-
-    /** Registers a listener for the ids of the sessions that end before the client closes them. */
-    void onSessionEnd(LongConsumer listener) {
-        endListeners.add(listener);
     }
 
     void submit(Submission submission) {
@@ -72,8 +69,7 @@ final class Commands {
                 send();
             });
         }
-        var timeout = submission.timeout.compareTo(MAX_TIMEOUT) < 0 ? submission.timeout : MAX_TIMEOUT;
-        submission.deadlineNanos = submittedNanos + timeout.toNanos();
+        submission.deadlineNanos = submittedNanos + Submission.nanosOf(submission.timeout);
         waiting.add(submission);
         watchDeadline(submission.deadlineNanos);
     }
@@ -81,20 +77,26 @@ final class Commands {
     private void send() {
         if (session != null) {
             session.send();
-        } else if (opening == null && !waiting.isEmpty()) {
+        } else if (opening == null && discarding == null && !waiting.isEmpty()) {
             open();
         }
     }
 
     private void open() {
-        var exchange = new Exchange(transport, new Wire.Open(group), Exchange.attemptWithin(waiting.getLast().timeout));
+        // An attempt ends soon enough for its error to explain a failure of the commands.
+        var timeout = waiting.getLast().timeout;
+        var exchange = Exchange.repeating(
+                transport,
+                new Wire.Open(group),
+                Collections.min(List.of(transport.attemptTimeout(), timeout.minus(timeout.dividedBy(8)))));
         opening = exchange;
         exchange.start().whenDone(outcome -> {
             opening = null;
             switch (outcome) {
                 case Outcome.Ok<Wire>(var reply) -> {
                     var opened = (Wire.Opened) reply;
-                    session = new Session(transport, group, opened, waiting, unapplied -> ended(opened, unapplied));
+                    session = new Session(
+                            transport, group, opened, monitor, waiting, unapplied -> ended(opened, unapplied));
                     send();
                 }
                 case Outcome.Failed<Wire>(var error) -> failWaiting(error);
@@ -110,12 +112,20 @@ final class Commands {
     }
 
     private void ended(Wire.Opened opened, List<Submission> unapplied) {
+        boolean isGivenUp = session != null && session.isGivenUp();
         session = null;
         unapplied.reversed().forEach(waiting::addFirst);
         if (isClosed) {
             failWaiting(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, CLOSED));
+        } else if (isGivenUp) {
+            discarding =
+                    Exchange.repeating(transport, new Wire.Close(group, opened.session()), transport.attemptTimeout());
+            // If the group refuses this for good, it refuses the session's commands too.
+            discarding.start().whenDone(outcome -> {
+                discarding = null;
+                send();
+            });
         } else {
-            endListeners.forEach(listener -> listener.accept(opened.session()));
             send();
         }
     }
@@ -147,9 +157,10 @@ final class Commands {
                 .min()
                 .ifPresent(left -> watchDeadline(now + Math.max(left, TIMEOUT_PRECISION_NANOS)));
 
+        var exchange = opening != null ? opening : discarding;
         var lastError = session != null
                 ? session.lastError()
-                : opening != null ? opening.lastError() : Problem.unclassified("");
+                : exchange != null ? exchange.lastError() : Problem.unclassified("");
         if (opening != null && waiting.isEmpty()) {
             opening.abandon(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, lastError));
         }
@@ -173,6 +184,16 @@ final class Commands {
     Promise<?> close(Duration timeout) {
         send();
         isClosed = true;
+        monitor.close();
+        if (opening != null) {
+            opening.stop();
+        }
+        if (discarding != null) {
+            discarding.stop();
+        }
+        if (cancelTimer != null) {
+            cancelTimer.run();
+        }
         failWaiting(new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, CLOSED));
         var closing = session;
         if (closing == null) {

@@ -8,9 +8,8 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,33 +18,58 @@ import org.slf4j.LoggerFactory;
  * is given up. Such requests are idempotent, apart from one that opens a session, where a duplicate merely expires unused.
  */
 final class Exchange {
-    /** Longer than a member takes to report that its proposal has timed out. */
-    static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Logger log = LoggerFactory.getLogger(Exchange.class);
 
     /** The time after which a request that is still failing is logged. Only a watch usually lasts that long. */
     private static final long WARNING_NANOS = Duration.ofSeconds(40).toNanos();
 
+    /** Lets a transport report its own timeout, which has the better explanation. */
+    private static final Duration GRACE = Duration.ofMillis(20);
+
     private final Transport transport;
     private final Wire.Request request;
-    private final Duration attemptTimeout;
+    private final Supplier<Promise<Wire>> sender;
     private final Promise<Wire> reply = new Promise<>();
     private final Backoff backoff = new Backoff();
     private final long startNanos;
     private boolean hasWarned;
+    private boolean isStopped;
+    private Runnable cancelTimeout = () -> {};
     private Problem lastError = NodeProblem.NODE_UNREACHABLE.problem("no reply has arrived");
 
-    Exchange(Transport transport, Wire.Request request, Duration attemptTimeout) {
+    private Exchange(Transport transport, Wire.Request request, Supplier<Promise<Wire>> sender) {
         this.transport = transport;
         this.request = request;
-        this.attemptTimeout = attemptTimeout;
+        this.sender = sender;
         startNanos = transport.nowNanos();
     }
 
-    /** Returns the timeout of an attempt that ends soon enough for its error to explain a failure of the request. */
-    static Duration attemptWithin(Duration timeout) {
-        return Collections.min(List.of(ATTEMPT_TIMEOUT, timeout.minus(timeout.dividedBy(8))));
+    /** Returns an exchange that makes one attempt at a time, for as long as it takes. */
+    static Exchange repeating(Transport transport, Wire.Request request, Duration attemptTimeout) {
+        var timeout = new AttemptTimeout(attemptTimeout);
+        return new Exchange(transport, request, () -> {
+            long sentNanos = transport.nowNanos();
+            var attempt = transport.call(request, timeout.next());
+            attempt.whenDone(outcome -> timeout.ended(outcome, transport.nowNanos() - sentNanos));
+            return attempt;
+        });
+    }
+
+    /** Returns an exchange that accepts the reply to any attempt, until {@code timeout} after {@code sinceNanos}. */
+    static Exchange within(Transport transport, Wire.Request request, Duration timeout, long sinceNanos) {
+        Supplier<Duration> left =
+                () -> Duration.ofNanos(Math.max(0, Submission.nanosOf(timeout) - (transport.nowNanos() - sinceNanos)));
+        var exchange = new Exchange(transport, request, () -> {
+            var rest = left.get();
+            return rest.isZero() ? new Promise<>() : transport.ask(request, rest);
+        });
+        exchange.cancelTimeout = transport.after(
+                left.get().plus(GRACE),
+                () -> exchange.abandon(new RpcError(
+                        ErrorCode.TEMPORARILY_UNAVAILABLE,
+                        exchange.lastError.prefixed("no member has answered within " + timeout + ": "))));
+        return exchange;
     }
 
     /** Returns the error of an attempt that is worth repeating. */
@@ -60,8 +84,15 @@ final class Exchange {
 
     /** Sends the first attempt, and returns a promise of the reply, or of the error that a retry cannot cure. */
     Promise<Wire> start() {
+        reply.whenDone(outcome -> stop());
         attempt();
         return reply;
+    }
+
+    /** Stops the retries, and leaves the promise as it is. */
+    void stop() {
+        isStopped = true;
+        cancelTimeout.run();
     }
 
     /** Stops the retries, and completes the promise with {@code error}, unless it is complete. */
@@ -76,11 +107,11 @@ final class Exchange {
     }
 
     private void attempt() {
-        if (reply.isDone()) {
+        if (isStopped) {
             return;
         }
-        transport.call(request, attemptTimeout).whenDone(outcome -> {
-            if (reply.isDone()) {
+        sender.get().whenDone(outcome -> {
+            if (isStopped) {
                 return;
             }
             var error = passingError(outcome);
@@ -88,7 +119,10 @@ final class Exchange {
                 lastError = error.get().problem();
                 if (!hasWarned && transport.nowNanos() - startNanos > WARNING_NANOS) {
                     hasWarned = true;
-                    log.warn("no member has answered {}, which is still being retried: {}", request, lastError);
+                    log.warn(
+                            "no member has answered {}, which is still being retried: {}",
+                            request instanceof Wire.Queries ? "queries" : request,
+                            lastError);
                 }
                 transport.after(backoff.next(), this::attempt);
             } else {

@@ -26,6 +26,11 @@ public final class LocalTransport implements Transport {
     }
 
     @Override
+    public Promise<Wire> ask(Wire.Request request, Duration timeout) {
+        return call(request, timeout);
+    }
+
+    @Override
     public Runnable after(Duration delay, Runnable action) {
         return node.timers().after(delay, action)::cancel;
     }

@@ -43,6 +43,8 @@ final class Session {
     private final Wire.Opened opened;
     private final Queue<Submission> waiting;
     private final Consumer<List<Submission>> onEnd;
+    private final SessionMonitor monitor;
+    private final AttemptTimeout attemptTimeout;
     private final Backoff backoff = new Backoff();
 
     /** The commands above {@link #acknowledged}, each at its number modulo the length. */
@@ -61,18 +63,20 @@ final class Session {
     private boolean isProbing;
     private boolean isPausing;
     private boolean isEnded;
+    private boolean isGivenUp;
     private Problem lastError = NodeProblem.NODE_UNREACHABLE.problem("no reply has arrived");
     private long lastSentNanos;
     private Runnable cancelKeepAlive = () -> {};
 
     /**
      * @param waiting the commands that have no number yet, from which this session takes
-     * @param onEnd runs when the replicas have ended the session. It receives the commands that can be sent in another.
+     * @param onEnd runs when the session is over. It receives the commands that can be sent in another.
      */
     Session(
             Transport transport,
             String group,
             Wire.Opened opened,
+            SessionMonitor monitor,
             Queue<Submission> waiting,
             Consumer<List<Submission>> onEnd) {
         this.transport = transport;
@@ -80,6 +84,9 @@ final class Session {
         this.opened = opened;
         this.waiting = waiting;
         this.onEnd = onEnd;
+        this.monitor = monitor;
+        attemptTimeout = new AttemptTimeout(transport.attemptTimeout());
+        monitor.opened(opened);
         lastSentNanos = transport.nowNanos();
         if (opened.keepAliveNanos() > 0) {
             keepAlive();
@@ -88,6 +95,11 @@ final class Session {
 
     long id() {
         return opened.session();
+    }
+
+    /** Returns whether the client has ended the session by its own deadline, so that the group may still have it. */
+    boolean isGivenUp() {
+        return isGivenUp;
     }
 
     Problem lastError() {
@@ -110,6 +122,9 @@ final class Session {
 
     /** Sends as many commands as the limits allow. */
     void send() {
+        if (giveUpIfLost()) {
+            return;
+        }
         while (acknowledged < lastSequence && at(acknowledged + 1).isDone()) {
             numbered[(int) (++acknowledged % numbered.length)] = null;
         }
@@ -150,8 +165,19 @@ final class Session {
         requestsInRound++;
         requestsInFlight++;
         lastSentNanos = transport.nowNanos();
-        var reply = transport.call(request, Exchange.ATTEMPT_TIMEOUT);
-        Consumer<Outcome<Wire>> receiver = outcome -> received(request, submissions, ownRound == round, outcome);
+        long sentNanos = monitor.nowNanos();
+        var reply = transport.call(request, nextTimeout());
+        Consumer<Outcome<Wire>> receiver = outcome -> {
+            if (ownRound == round) {
+                attemptTimeout.ended(outcome, monitor.nowNanos() - sentNanos);
+            }
+            if (!isEnded && outcome instanceof Outcome.Ok<Wire>(Wire.Answers(var answers)) && provesUse(answers)) {
+                monitor.confirmed(sentNanos);
+            }
+            if (!giveUpIfLost()) {
+                received(request, submissions, ownRound == round, outcome);
+            }
+        };
         if (reply.isDone()) {
             transport.soon(() -> receiver.accept(reply.outcome()));
         } else {
@@ -159,7 +185,24 @@ final class Session {
         }
     }
 
+    /** A lost request must not hold up the keep-alives, so the timeout does not grow beyond their interval. */
+    private Duration nextTimeout() {
+        var next = attemptTimeout.next();
+        long maxNanos = Math.max(Transport.ATTEMPT_TIMEOUT.toNanos(), opened.keepAliveNanos());
+        return opened.keepAliveNanos() > 0 && next.toNanos() > maxNanos ? Duration.ofNanos(maxNanos) : next;
+    }
+
+    /** Returns whether answers come from the open session. Other kinds may not have passed through the log. */
+    private static boolean provesUse(List<Answer> answers) {
+        return answers.isEmpty()
+                || answers.getFirst() instanceof Answer.Applied
+                || answers.getFirst() instanceof Answer.Refused;
+    }
+
     private void keepAlive() {
+        if (giveUpIfLost()) {
+            return;
+        }
         long idleNanos = transport.nowNanos() - lastSentNanos;
         if (idleNanos >= opened.keepAliveNanos() && requestsInFlight == 0) {
             send(new Wire.Submit(group, id(), acknowledged + 1, acknowledged, true, List.of()), List.of());
@@ -187,15 +230,18 @@ final class Session {
         }
         if (!isEnded) {
             send();
-        } else if (requestsInFlight == 0) {
+            return;
+        }
+        monitor.ended();
+        if (requestsInFlight == 0) {
             end();
         }
     }
 
     private void answered(Wire.Submit request, List<Submission> submissions, boolean isCurrent, List<Answer> answers) {
         if (!answers.isEmpty()
-                && answers.getFirst() instanceof Answer.Expired
-                && answers.size() != submissions.size()) {
+                && ((answers.getFirst() instanceof Answer.Expired && answers.size() != submissions.size())
+                        || isDisowned(answers.getFirst()))) {
             isEnded = true;
             submissions.forEach(Session::expired);
             return;
@@ -206,7 +252,7 @@ final class Session {
             switch (answers.get(i)) {
                 case Answer.Applied applied -> submission.complete(new Outcome.Ok<>(applied));
                 case Answer.Refused refused -> submission.complete(Outcome.of(refused.toError()));
-                case Answer.Rejected(int code, var text) -> submission.reject(new Answer.Refused(code, text).toError());
+                case Answer.Rejected rejected -> submission.reject(rejected.toError());
                 case Answer.Postponed later -> postponed = postponed < 0 ? i : postponed;
                 case Answer.Expired() -> {
                     isEnded = true;
@@ -226,6 +272,12 @@ final class Session {
             lastError = RaftProblem.GROUP_BUSY.problem("an earlier command has not been applied yet");
             goBack(isCurrent, true);
         }
+    }
+
+    /** Returns whether the client's credentials have been replaced with those of another principal. */
+    private static boolean isDisowned(Answer answer) {
+        return answer instanceof Answer.Rejected rejected
+                && rejected.toError().problem().is(RaftProblem.SESSION_NOT_OWNED);
     }
 
     private static void expired(Submission submission) {
@@ -251,7 +303,16 @@ final class Session {
 
     // ---- the end
 
-    /** No copy can be applied any more, and all that are going to be answered have been. */
+    /** Ends the session if its owner has been told that it is lost, and returns whether that has ever happened. */
+    private boolean giveUpIfLost() {
+        if (!isEnded && monitor.isLost()) {
+            isGivenUp = true;
+            end();
+        }
+        return isGivenUp;
+    }
+
+    /** Completes the open commands, none of which is going to be answered. */
     private void end() {
         stop();
         var unapplied = new ArrayList<Submission>();

@@ -25,13 +25,71 @@ public final class SimulatedTransport implements Transport {
         var target = node;
         var reply = client.call(target, request, timeout);
         reply.whenDone(outcome -> {
-            if (!(outcome instanceof Outcome.Ok) && node.equals(target)) {
-                // In turn rather than at random, which could miss the only running member many times.
-                var nodes = run.nodeIds();
-                node = nodes.get((nodes.indexOf(target) + 1) % nodes.size());
+            if (!(outcome instanceof Outcome.Ok)) {
+                leave(target);
             }
         });
         return reply;
+    }
+
+    private void leave(String target) {
+        if (node.equals(target)) {
+            // In turn rather than at random, which could miss the only running member many times.
+            var nodes = run.nodeIds();
+            node = nodes.get((nodes.indexOf(target) + 1) % nodes.size());
+        }
+    }
+
+    @Override
+    public Promise<Wire> ask(Wire.Request request, Duration timeout) {
+        var question = new Question(request, timeout);
+        question.attempt();
+        return question.reply;
+    }
+
+    /** The attempts of one {@link #ask}. */
+    private final class Question {
+        private final Wire.Request request;
+        private final long deadlineNanos;
+        private final Promise<Wire> reply = new Promise<>();
+        private final Backoff backoff = new Backoff();
+        private Duration patience = ATTEMPT_TIMEOUT;
+        private Runnable cancelNext = () -> {};
+        private int open;
+
+        Question(Wire.Request request, Duration timeout) {
+            this.request = request;
+            deadlineNanos = nowNanos() + timeout.toNanos();
+        }
+
+        void attempt() {
+            long leftNanos = deadlineNanos - nowNanos();
+            if (leftNanos > 0) {
+                var target = node;
+                open++;
+                cancelNext = after(patience, () -> {
+                    patience = patience.multipliedBy(2);
+                    leave(target);
+                    attempt();
+                });
+                client.call(target, request, Duration.ofNanos(leftNanos)).whenDone(outcome -> ended(target, outcome));
+            }
+        }
+
+        private void ended(String target, Outcome<Wire> outcome) {
+            if (reply.isDone()) {
+                return;
+            }
+            cancelNext.run();
+            if (!(outcome instanceof Outcome.Ok)) {
+                leave(target);
+            }
+            if (--open > 0 && Exchange.passingError(outcome).isPresent()) {
+                cancelNext = after(backoff.next(), this::attempt);
+            } else {
+                reply.complete(outcome);
+            }
+        }
     }
 
     @Override

@@ -7,8 +7,10 @@ import dev.gyre.core.RpcError;
 import dev.gyre.replica.wire.Answer;
 import java.time.Duration;
 
-/** A command of a client, from the call that submits it to its outcome. */
+/** A command or a query of a client, from the call that submits it to its outcome. */
 public abstract class Submission {
+    private static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
+
     final byte[] command;
     final Duration timeout;
     long deadlineNanos;
@@ -24,6 +26,11 @@ public abstract class Submission {
     protected Submission(byte[] command, Duration timeout) {
         this.command = command;
         this.timeout = timeout;
+    }
+
+    /** Converts a timeout to a number that can be added to a time without overflow. */
+    static long nanosOf(Duration timeout) {
+        return (timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT).toNanos();
     }
 
     /** Receives the outcome, on the client's thread. */

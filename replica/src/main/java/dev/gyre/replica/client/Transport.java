@@ -5,16 +5,24 @@ import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 
 /** The way from a client to the replicas, and the client's clock. Everything runs on one thread. */
-public interface Transport {
+public interface Transport extends Clock {
+    /** Longer than a member takes to report that its proposal has timed out. */
+    Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(3);
+
     /** Sends a request to one member, and moves on to another member if this one fails to serve it. */
     Promise<Wire> call(Wire.Request request, Duration timeout);
 
-    /** Runs an action after a delay, and returns the action that cancels it. */
-    Runnable after(Duration delay, Runnable action);
+    /**
+     * Sends a request whose answer may take long. It also goes to further members, at intervals that double, and the
+     * first reply of any counts.
+     */
+    Promise<Wire> ask(Wire.Request request, Duration timeout);
+
+    /** Returns how long a {@link #call} usually waits. */
+    default Duration attemptTimeout() {
+        return ATTEMPT_TIMEOUT;
+    }
 
     /** Runs an action after the current one. */
     void soon(Runnable action);
-
-    /** Returns the time of a monotonic clock. */
-    long nowNanos();
 }

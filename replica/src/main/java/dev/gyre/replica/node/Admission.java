@@ -85,12 +85,15 @@ final class Admission<C> {
         require(gate, PayloadTypes.of(ReplicaProtocol.class).of(request).name(), roleOf(request), () -> request);
     }
 
-    void authorize(Wire.Query query, C command, Gate gate) {
+    /** Decodes a query, and throws unless the sender of the current message may make it. */
+    C authorizedQuery(byte[] bytes, Gate gate) {
+        var command = decode(bytes);
         require(
                 gate,
                 "query",
                 codecs.declarationsOf(command).roleOr(Role.READ),
-                () -> new ReplicaProtocol.Query(JsonProtocol.embed(query.command(), codecs.commands())));
+                () -> new ReplicaProtocol.Query(JsonProtocol.embed(bytes, codecs.commands())));
+        return command;
     }
 
     /** Withholds the commands that the sender may not submit, and throws if it may not use a session at all. */

@@ -216,10 +216,13 @@ public final class Member<C, R, S extends Machine<C, R>> {
                 return submit(batch, true);
             }
             case Wire.Query query -> {
-                var command = admission.decode(query.command());
-                admission.authorize(query, command, gate);
-                return query(command);
+                return query(admission.authorizedQuery(query.command(), gate));
             }
+            case Wire.Queries queries -> {
+                return queryAll(new QueryBatch<>(queries, bytes -> admission.authorizedQuery(bytes, gate)));
+            }
+            case Wire.Locate locate -> admission.authorize(new ReplicaProtocol.OpenSession(), gate); // only writers ask
+
             case Wire.Open open -> admission.authorize(new ReplicaProtocol.OpenSession(), gate);
             case Wire.Close close -> admission.authorize(new ReplicaProtocol.CloseSession(close.session()), gate);
             case Wire.Watch watch ->
@@ -234,6 +237,8 @@ public final class Member<C, R, S extends Machine<C, R>> {
         return switch (request) {
             case Wire.Submit submit -> submit(admission.batch(submit), mayForward);
             case Wire.Query query -> query(admission.decode(query.command()));
+            case Wire.Queries queries -> queryAll(new QueryBatch<>(queries, admission::decode));
+            case Wire.Locate locate -> Promises.ok(new Wire.Located(leader()));
             case Wire.Watch watch -> watches.serve(watch, origin == Origin.LOCAL);
             case Wire.Open open -> leadership.serve(open, mayForward, leader -> leader.open(open));
             case Wire.Close close -> leadership.serve(close, mayForward, leader -> leader.close(close));
@@ -249,6 +254,10 @@ public final class Member<C, R, S extends Machine<C, R>> {
 
     private Promise<Wire> query(C command) {
         return engine.readCurrent(() -> machine.query(command)).map(answer -> Wire.Answers.of(answer.get()));
+    }
+
+    private Promise<Wire> queryAll(QueryBatch<C> batch) {
+        return engine.readCurrent(() -> batch.answer(machine::query)).map(Attempt::get);
     }
 
     /** Returns the role that a request of the public protocol requires. */

@@ -2,79 +2,135 @@ package dev.gyre.replica.thread;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.NetClient;
+import dev.gyre.net.NetClientOptions;
 import dev.gyre.raft.RaftProblem;
-import dev.gyre.raft.admin.Promises;
-import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.client.Transport;
-import dev.gyre.replica.wire.JsonProtocol;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The transport of a client on a real network. The client runs on the thread of its connections, so that a command does
- * not have to wake another.
+ * The connections to one cluster, which all clients of this JVM with the same addresses, options and credentials share.
+ * The clients run on the thread of the connections, so that a command does not have to wake another.
+ *
+ * <p>While they all use one group, the members recommend its leader. With several groups, each has a route of its own,
+ * and a busy one asks for its leader.
  */
-public final class NetTransport implements Transport, Executor, AutoCloseable {
+final class NetTransport implements Transport, Executor, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NetTransport.class);
 
-    /** How long the client keeps to the public protocol after a member has turned out to know only that. */
-    private static final long OUTDATED_NANOS = Duration.ofSeconds(10).toNanos();
+    /** The number of requests with commands in one period at which a group asks for its leader. */
+    private static final int BUSY_REQUESTS = 8;
 
+    private static final Duration BUSY_PERIOD = Duration.ofSeconds(1);
+
+    /** @param token its current value, because a connection keeps the one that it has presented */
+    private record Key(
+            String addresses,
+            ClientCredentials credentials,
+            Optional<String> token,
+            Duration attemptTimeout,
+            boolean followsLeader,
+            boolean discoversMembers) {}
+
+    /** Guards itself and the counts of all instances. */
+    private static final Map<Key, NetTransport> OPEN = new HashMap<>();
+
+    private final Key key;
     private final NetClient<Wire> client;
     private final ScheduledExecutorService thread;
-    private final JsonProtocol json;
-    private final Supplier<NetClient<ReplicaProtocol>> jsonClients;
-    private @Nullable NetClient<ReplicaProtocol> jsonClient;
-    private long outdatedUntilNanos = System.nanoTime();
-    private boolean isClosed;
+    private final FutureBridge bridge;
+    private int users;
 
-    /** @param jsonClients creates the client for members of earlier releases, if there are any */
-    public NetTransport(NetClient<Wire> client, JsonProtocol json, Supplier<NetClient<ReplicaProtocol>> jsonClients) {
+    // These are confined to the thread.
+    private final Map<String, Integer> recentRequests = new HashMap<>();
+    private @Nullable String firstGroup;
+    private boolean hasSeveralGroups;
+
+    private NetTransport(Key key, NetClient<Wire> client) {
+        this.key = key;
         this.client = client;
-        this.json = json;
-        this.jsonClients = jsonClients;
         thread = client.eventLoop();
+        bridge = new FutureBridge(this, this, () -> false);
+    }
+
+    /** Returns the transport for some settings. Each call must be followed by one of {@link #close}. */
+    static NetTransport open(String addresses, NetClientOptions options) {
+        var key = new Key(
+                addresses,
+                options.credentials(),
+                options.credentials().token(),
+                options.attemptTimeout(),
+                options.followsLeader(),
+                options.discoversMembers());
+        synchronized (OPEN) {
+            var transport = OPEN.computeIfAbsent(
+                    key, absent -> new NetTransport(key, NetClient.onSharedThread(addresses, Wire.class, options)));
+            transport.users++;
+            return transport;
+        }
+    }
+
+    FutureBridge newBridge() {
+        return bridge.fork();
     }
 
     @Override
     public Promise<Wire> call(Wire.Request request, Duration timeout) {
-        if (request.group().equals(Wire.MAIN) && nowNanos() - outdatedUntilNanos < 0) {
-            return callOutdated(request, timeout);
+        return send(request, timeout, false);
+    }
+
+    @Override
+    public Promise<Wire> ask(Wire.Request request, Duration timeout) {
+        return send(request, timeout, true);
+    }
+
+    @Override
+    public Duration attemptTimeout() {
+        return key.attemptTimeout.compareTo(ATTEMPT_TIMEOUT) > 0 ? key.attemptTimeout : ATTEMPT_TIMEOUT;
+    }
+
+    Promise<Wire> send(Wire.Request request, Duration timeout, boolean isAsked) {
+        var group = request.group();
+        firstGroup = Objects.requireNonNullElse(firstGroup, group);
+        hasSeveralGroups |= !group.equals(firstGroup);
+        if (!hasSeveralGroups) {
+            return promiseOf(isAsked ? client.ask(request, timeout) : client.call(request, timeout), Runnable::run);
         }
-        return promiseOf(client.call(request, timeout), Runnable::run).then(outcome -> {
-            if (!JsonProtocol.isUnsupported(outcome)) {
-                return Promise.of(outcome);
-            }
-            outdatedUntilNanos = nowNanos() + OUTDATED_NANOS;
-            return callOutdated(request, timeout);
-        });
-    }
-
-    private Promise<Wire> callOutdated(Wire.Request request, Duration timeout) {
-        var outdated = jsonClient();
-        return outdated == null
-                ? Promises.unavailable(RaftProblem.CLIENT_CLOSED.problem("the client has been closed"))
-                : json.call(request, message -> promiseOf(outdated.call(message, timeout), this));
-    }
-
-    private synchronized @Nullable NetClient<ReplicaProtocol> jsonClient() {
-        if (jsonClient == null && !isClosed) {
-            jsonClient = jsonClients.get();
+        if (request instanceof Wire.Submit && key.followsLeader) {
+            followLeaderIfBusy(group);
         }
-        return jsonClient;
+        return promiseOf(client.send(group, request, timeout, isAsked), Runnable::run);
     }
 
-    private <M> Promise<M> promiseOf(CompletableFuture<Outcome<M>> call, Executor executor) {
+    private void followLeaderIfBusy(String group) {
+        if (recentRequests.isEmpty()) {
+            after(BUSY_PERIOD, recentRequests::clear);
+        }
+        if (recentRequests.merge(group, 1, Integer::sum) == BUSY_REQUESTS) {
+            // Without an answer, the current member goes on forwarding.
+            call(new Wire.Locate(group), attemptTimeout()).whenDone(outcome -> {
+                if (outcome instanceof Outcome.Ok<Wire>(Wire.Located(var leader))) {
+                    leader.ifPresent(id -> client.prefer(group, id));
+                }
+            });
+        }
+    }
+
+    <M> Promise<M> promiseOf(CompletableFuture<Outcome<M>> call, Executor executor) {
         var reply = new Promise<M>();
         var unused = call.thenAcceptAsync(reply::complete, executor).exceptionally(this::report);
         return reply;
@@ -127,14 +183,13 @@ public final class NetTransport implements Transport, Executor, AutoCloseable {
 
     @Override
     public void close() {
-        NetClient<ReplicaProtocol> outdated;
-        synchronized (this) {
-            isClosed = true;
-            outdated = jsonClient;
+        synchronized (OPEN) {
+            if (--users > 0) {
+                return;
+            }
+            OPEN.remove(key);
         }
-        if (outdated != null) {
-            outdated.close();
-        }
+        bridge.end(RaftProblem.CLIENT_CLOSED.problem("the client has been closed"));
         client.close();
     }
 }

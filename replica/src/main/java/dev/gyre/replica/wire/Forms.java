@@ -57,6 +57,19 @@ final class Forms {
         }
     }
 
+    static final class OfQueries implements ForClients<Wire.Queries> {
+        @Override
+        public void write(Wire.Queries queries, DataOutput out) throws IOException {
+            Binary.writeText(queries.group(), out);
+            Binary.writeList(queries.commands(), Binary::writeBytes, out);
+        }
+
+        @Override
+        public Wire.Queries read(ByteBuffer in) {
+            return new Wire.Queries(Binary.readText(in), Binary.readList(Binary::readBytes, in));
+        }
+    }
+
     static final class OfAnswers implements ForClients<Wire.Answers> {
         @Override
         public void write(Wire.Answers answers, DataOutput out) throws IOException {

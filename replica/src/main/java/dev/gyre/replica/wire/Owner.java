@@ -2,8 +2,8 @@ package dev.gyre.replica.wire;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Principal;
-import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -46,8 +46,7 @@ public final class Owner {
     public static RpcError denial(long session) {
         return new RpcError(
                 ErrorCode.PERMISSION_DENIED,
-                new Problem(
-                        "session-not-owned",
+                RaftProblem.SESSION_NOT_OWNED.problem(
                         "session " + session + " belongs to another principal: open a session of your own"));
     }
 }

@@ -135,6 +135,35 @@ public sealed interface Wire extends Envelope {
     @SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
     record Query(String group, byte[] command) implements Request {}
 
+    /**
+     * Applies several queries to the same state. The reply is an {@link Answers} for the first of them: for all, unless
+     * those are too large together. Releases before 0.4.0 do not know this request.
+     */
+    @Requires(Role.READ)
+    @JsonTypeName("replica_queries")
+    @CompactForm.Of(Forms.OfQueries.class)
+    record Queries(String group, List<byte[]> commands) implements Request {
+        /** Bounds the time for which one request occupies the machine. */
+        public static final int MAX_COUNT = 256;
+
+        /** Checks the number of queries. */
+        public Queries {
+            if (commands.isEmpty() || commands.size() > MAX_COUNT) {
+                throw new IllegalArgumentException(
+                        "a request must have 1 to " + MAX_COUNT + " queries, but has " + commands.size());
+            }
+        }
+    }
+
+    /** Asks for the leader of a group. The reply is a {@link Located}. Releases before 0.4.0 do not know this request. */
+    @Requires(Role.READ)
+    @JsonTypeName("replica_locate")
+    record Locate(String group) implements Request {}
+
+    /** The leader, as far as a member knows. */
+    @JsonTypeName("replica_located")
+    record Located(Optional<String> leader) implements Wire {}
+
     /** The answers to commands, in their order. */
     @JsonTypeName("replica_answers")
     @CompactForm.Of(Forms.OfAnswers.class)
