@@ -63,7 +63,12 @@ final class NetPrograms {
                     .forEach(CompletableFuture::join);
             events.acquireUninterruptibly(KEYS);
             watch.close();
-            var keys = client.query(new KeyListNode.Read()).join().keys();
+            // Queries that are made together travel in a batch, if the server knows batches.
+            var reads = IntStream.range(0, KEYS)
+                    .mapToObj(i -> client.query(new KeyListNode.Read()))
+                    .toList();
+            reads.forEach(CompletableFuture::join);
+            var keys = reads.getLast().join().keys();
             var counts = keys.size() + " keys, " + Set.copyOf(keys).size() + " distinct, "
                     + (KEYS + events.availablePermits()) + " events";
             out.write(counts.getBytes(StandardCharsets.UTF_8));

@@ -47,6 +47,8 @@ final class Samples {
                 Map.entry(Encoded.class, new Encoded("1")),
                 Map.entry(ReplicaProtocol.Submit.class, new ReplicaProtocol.Submit(1, 1, 0, new Encoded("1"))),
                 Map.entry(Wire.Submit.class, new Wire.Submit(group, 1, 1, 0, true, List.of())),
+                Map.entry(Wire.Queries.class, new Wire.Queries(group, List.of(new byte[] {'1'}))),
+                Map.entry(Wire.InGroup.class, new Wire.InGroup(group, new ReplicaProtocol.OpenSession())),
                 Map.entry(Membership.class, Membership.of(List.of("n9"))),
                 Map.entry(Entries.class, Entries.of(List.of(), EntryCodec.bytes())),
                 Map.entry(Forwarded.class, Forwarded.of(List.of(), EntryCodec.bytes())),

@@ -3,6 +3,7 @@ package dev.gyre.replica;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.RefusesUnknownFields;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.raft.session.SessionRequest;
@@ -19,7 +20,10 @@ import java.util.OptionalLong;
  * </pre>
  *
  * <p>Any member serves every request. After an error reply or a timeout, a client may send the same request again, to
- * any member: a session applies each of its commands once.
+ * any member: a session applies each of its commands once. A request with an unknown field is refused.
+ *
+ * <p>Two further requests have no record here. {@code keep_alive} marks a {@code session} as used, and its reply has the
+ * session timeout. {@code in_group} carries any {@code request} to a further {@code group}.
  */
 public sealed interface ReplicaProtocol {
     /** Code 1000: the command belongs to a {@linkplain Since version} that not every member runs yet. */
@@ -33,6 +37,7 @@ public sealed interface ReplicaProtocol {
 
     /** Opens a session. The reply is an {@link OpenSessionOk}. */
     @Requires(Role.WRITE)
+    @RefusesUnknownFields
     record OpenSession() implements ReplicaProtocol {}
 
     /**
@@ -48,6 +53,7 @@ public sealed interface ReplicaProtocol {
      * @param session the id of the session
      */
     @Requires(Role.WRITE)
+    @RefusesUnknownFields
     record CloseSession(long session) implements ReplicaProtocol {}
 
     /** Confirms that a session is closed. */
@@ -63,6 +69,7 @@ public sealed interface ReplicaProtocol {
      * @param acknowledged the number up to which the client no longer needs answers, and will send no retries
      * @param command the command
      */
+    @RefusesUnknownFields
     record Submit(long session, long sequence, long acknowledged, Encoded command) implements ReplicaProtocol {
         /**
          * Validates the numbers.
@@ -80,6 +87,7 @@ public sealed interface ReplicaProtocol {
      *
      * @param command the query
      */
+    @RefusesUnknownFields
     record Query(Encoded command) implements ReplicaProtocol {}
 
     /**
@@ -122,6 +130,7 @@ public sealed interface ReplicaProtocol {
      *     events.
      */
     @Requires(Role.READ)
+    @RefusesUnknownFields
     record Watch(String prefix, OptionalLong after) implements ReplicaProtocol {}
 
     /**

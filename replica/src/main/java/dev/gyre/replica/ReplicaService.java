@@ -80,7 +80,14 @@ public final class ReplicaService<C, R, S extends Machine<C, R>> implements Serv
         this.node = node;
         this.host = host;
         this.member = member;
-        client = new ClientCore<>(new LocalTransport(node, member::serveLocally), member.address(), codecs);
+        client = new ClientCore<>(
+                new LocalTransport(
+                        node,
+                        request -> request.group().equals(member.address())
+                                ? member.serveLocally(request)
+                                : host.serveLocally(request)),
+                member.address(),
+                codecs);
     }
 
     /** Returns a factory of replicas, for a simulation or a host. */

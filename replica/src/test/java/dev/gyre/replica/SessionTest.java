@@ -91,12 +91,10 @@ class SessionTest {
             script.pause(TIMEOUT);
             var observer = script.client(spec);
             script.expect(() -> observer.query(new Registry.Get("a")), NONE);
-            script.then(() -> assertThat(ended).isEmpty());
-
-            script.inject(new Fault.HealLinks());
             script.pause(TIMEOUT);
             script.then(() -> assertThat(ended)
                     .containsExactly(script.sent(Wire.Opened.class).getFirst().session()));
+            script.inject(new Fault.HealLinks());
             script.expect(() -> owner.submit(new Registry.Claim("a")), NONE);
         });
     }

@@ -39,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -77,6 +78,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
     }
 
     private final String address;
+    private final String group;
     private final MemberSettings settings;
     private final JsonProtocol json;
     private final ReplicatedMachine<C, R, S> machine;
@@ -110,7 +112,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
             throws IOException {
         this.address = address;
         this.settings = settings;
-        var group = options.group();
+        group = options.group();
         var hooks = SimulationHooks.of(node);
         json = program.codecs().json();
         machine = storage.replicated();
@@ -221,7 +223,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
             case Wire.Queries queries -> {
                 return queryAll(new QueryBatch<>(queries, bytes -> admission.authorizedQuery(bytes, gate)));
             }
-            case Wire.Locate locate -> admission.authorize(new ReplicaProtocol.OpenSession(), gate); // only writers ask
+            case Wire.Locate locate -> admission.authorize(new ReplicaProtocol.OpenSession(), gate);
 
             case Wire.Open open -> admission.authorize(new ReplicaProtocol.OpenSession(), gate);
             case Wire.Close close -> admission.authorize(new ReplicaProtocol.CloseSession(close.session()), gate);
@@ -260,6 +262,13 @@ public final class Member<C, R, S extends Machine<C, R>> {
         return engine.readCurrent(() -> batch.answer(machine::query)).map(Attempt::get);
     }
 
+    /** Returns a promise of the reply to a successful keep-alive. A follower may have yet to learn the timeout. */
+    Promise<Wire> sessionTerms() {
+        return engine.<Wire>readCurrent(() -> new Wire.KeepAliveOk(
+                        group, TimeUnit.NANOSECONDS.toMillis(machine.summary().sessionTimeoutNanos())))
+                .map(Attempt::get);
+    }
+
     /** Returns the role that a request of the public protocol requires. */
     Role roleOf(ReplicaProtocol request) {
         return admission.roleOf(request);
@@ -270,12 +279,12 @@ public final class Member<C, R, S extends Machine<C, R>> {
     }
 
     /** Serves a message of the public protocol that has been authorized, and returns its reply if it has one. */
-    Optional<Promise<ReplicaProtocol>> serve(String sender, ReplicaProtocol request, Origin origin) {
+    Optional<Promise<ReplicaProtocol>> serve(String sender, ReplicaProtocol request, Origin origin, long owner) {
         if (request instanceof ReplicaProtocol.StateHash hash) {
             hashes.receive(sender, hash);
             return Optional.empty();
         }
-        return Optional.of(json.serve(address, request, translated -> serve(translated, origin)));
+        return Optional.of(json.serve(address, request, translated -> serve(translated.from(owner), origin)));
     }
 
     /** Returns a promise of the result of {@code reader} on a state that includes every acknowledged command. */

@@ -1,17 +1,13 @@
 package dev.gyre.replica.node;
 
 import dev.gyre.core.ErrorCode;
-import dev.gyre.core.Event;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
-import dev.gyre.core.Outcome;
-import dev.gyre.core.Principal;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
-import dev.gyre.core.loop.Gate;
 import dev.gyre.core.loop.LogText;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftGroups;
@@ -67,6 +63,7 @@ public final class ReplicaNode {
 
     private final NodeContext<ReplicaProtocol, Runnable> node;
     private final SteadyClock clock;
+    private final Requests requests;
 
     /** The members by their names in requests. A thread that closes their machines reads it after the node has ended. */
     private final SortedMap<String, Member<?, ?, ?>> members = Collections.synchronizedSortedMap(new TreeMap<>());
@@ -81,7 +78,8 @@ public final class ReplicaNode {
     public ReplicaNode(NodeContext<ReplicaProtocol, Runnable> node) {
         this.node = node;
         clock = new SteadyClock(node);
-        node.<Wire, Void, Service<Wire, Void>>embed(Wire.class, part -> this::step);
+        requests = new Requests(node, this::member);
+        node.<Wire, Void, Service<Wire, Void>>embed(Wire.class, part -> requests::step);
         node.requireRoles(request -> member(Wire.MAIN).roleOf(request));
     }
 
@@ -290,47 +288,14 @@ public final class ReplicaNode {
         return member;
     }
 
-    private static Member.Origin originOf(Network<?> network) {
-        return network.principal().orElse(null) instanceof Principal.Peer ? Member.Origin.MEMBER : Member.Origin.CLIENT;
-    }
-
-    private void step(Event<Wire, Void> event, Network<Wire> network) {
-        if (!(event instanceof Event.Received<Wire, Void>(var message))) {
-            return;
-        }
-        switch (message.payload()) {
-            case Wire.Request request -> {
-                var member = member(request.group());
-                var reply = originOf(network) == Member.Origin.MEMBER
-                        ? member.serve(request, Member.Origin.MEMBER)
-                        : member.serveClient(request, Gate.of(network));
-                reply(message, reply, network);
-            }
-            case Wire.InGroup(var group, var request) -> {
-                var member = member(group);
-                member.authorize(request, Gate.of(network));
-                member.serve(message.src(), request, originOf(network))
-                        .ifPresent(reply -> reply(message, reply, node.network()));
-            }
-            default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
-        }
-    }
-
     /** Handles a message of the public protocol, which is for the main group. */
     public void receive(Message<ReplicaProtocol> message, Network<ReplicaProtocol> network) {
-        member(Wire.MAIN)
-                .serve(message.src(), message.payload(), originOf(network))
-                .ifPresent(reply -> reply(message, reply, network));
+        requests.receive(message, network);
     }
 
-    private static <M> void reply(Message<?> message, Promise<M> reply, Network<M> network) {
-        reply.whenDone(outcome -> {
-            switch (outcome) {
-                case Outcome.Ok<M>(var payload) -> network.reply(message, payload);
-                case Outcome.Failed<M>(var error) -> network.reply(message, error);
-                case Outcome.Unknown<M>(var error) -> network.reply(message, error);
-            }
-        });
+    /** Serves a request of a client in this node, for any group. */
+    public Promise<Wire> serveLocally(Wire.Request request) {
+        return requests.serveLocally(request);
     }
 
     // ---- the end of the node

@@ -4,12 +4,18 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.codec.MalformedPayload;
+import dev.gyre.core.codec.PayloadTypes;
+import dev.gyre.core.codec.TrustedJson;
+import dev.gyre.core.loop.LogText;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.replica.Encoded;
 import dev.gyre.replica.Published;
 import dev.gyre.replica.ReplicaProtocol;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -50,6 +56,35 @@ public record JsonProtocol(EntryCodec<?> commands, EntryCodec<?> replies) {
     }
 
     // ---- serving the public protocol
+
+    /** Returns the content of a {@link Wire.InGroup}. */
+    static Encoded wrap(ReplicaProtocol request) {
+        try {
+            return new Encoded(new String(
+                    TrustedJson.writeBody(PayloadTypes.of(ReplicaProtocol.class).of(request), request),
+                    StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Returns the {@link ReplicaProtocol} or {@link Wire.KeepAlive} in an envelope, which is read as strictly as without one.
+     *
+     * @throws RpcError if it is malformed
+     */
+    public static Object unwrap(Wire.InGroup envelope) {
+        var json = envelope.request().json().getBytes(StandardCharsets.UTF_8);
+        try {
+            var type = TrustedJson.readTree(json).path("type").asText();
+            var keepAlive = PayloadTypes.of(Wire.KeepAlive.class);
+            PayloadTypes<?> types = keepAlive.named(type) != null ? keepAlive : PayloadTypes.of(ReplicaProtocol.class);
+            return types.read(LogText.truncate(type), json, 0, json.length);
+        } catch (IOException | MalformedPayload e) {
+            throw new RpcError(
+                    ErrorCode.MALFORMED_REQUEST, "the \"request\" of \"in_group\" is unusable: " + e.getMessage());
+        }
+    }
 
     /**
      * Serves a request of the public protocol.

@@ -1,12 +1,15 @@
 package dev.gyre.replica.wire;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import dev.gyre.core.RefusesUnknownFields;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.core.codec.CompactForm;
 import dev.gyre.core.loop.Envelope;
 import dev.gyre.raft.engine.Control;
 import dev.gyre.raft.session.SessionRequest;
+import dev.gyre.replica.Encoded;
 import dev.gyre.replica.ReplicaProtocol;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +30,11 @@ public sealed interface Wire extends Envelope {
     sealed interface Request extends Wire {
         /** Returns the name of the group that is to serve it. */
         String group();
+
+        /** Returns this request as sent by an {@link Owner}, which matters only to sessions. */
+        default Request from(long owner) {
+            return this;
+        }
     }
 
     /** A request that opens, uses or closes a session. */
@@ -39,7 +47,7 @@ public sealed interface Wire extends Envelope {
             return Objects.requireNonNullElse(sender(), Owner.NONE);
         }
 
-        /** Returns this request with another sender. */
+        @Override
         default OfSession from(long owner) {
             Long sender = owner == Owner.NONE ? null : owner;
             return switch (this) {
@@ -156,7 +164,7 @@ public sealed interface Wire extends Envelope {
     }
 
     /** Asks for the leader of a group. The reply is a {@link Located}. Releases before 0.4.0 do not know this request. */
-    @Requires(Role.READ)
+    @Requires(Role.WRITE)
     @JsonTypeName("replica_locate")
     record Locate(String group) implements Request {}
 
@@ -194,10 +202,32 @@ public sealed interface Wire extends Envelope {
     @CompactForm.Of(Forms.OfEvents.class)
     record Events(long identity, long index, List<Notice> events) implements Wire {}
 
-    /** Carries a message of the public protocol to a group. The reply is one of that protocol, without an envelope. */
+    /** Carries a message of the public protocol, or a {@link KeepAlive}, to a group. The reply has no envelope. */
     @Requires(Role.READ) // the request has a role of its own
     @JsonTypeName("in_group")
-    record InGroup(String group, ReplicaProtocol request) implements Wire {}
+    @RefusesUnknownFields
+    record InGroup(String group, Encoded request) implements Wire {
+        public InGroup(String group, ReplicaProtocol request) {
+            this(group, JsonProtocol.wrap(request));
+        }
+    }
+
+    /**
+     * Marks a session as used. The reply is a {@link KeepAliveOk} or a {@link ReplicaProtocol.SessionExpired}. It belongs
+     * to the public protocol, whose sealed interface cannot gain a record.
+     */
+    @Requires(Role.WRITE)
+    @RefusesUnknownFields
+    record KeepAlive(long session) implements Wire {
+        /** Checks the id. */
+        public KeepAlive {
+            var unused = new SessionRequest(session, 1, 0);
+        }
+    }
+
+    /** Confirms that a session of a group lasts for {@code timeoutMillis} from the time at which the request was sent. */
+    record KeepAliveOk(
+            String group, @JsonProperty("timeout_ms") long timeoutMillis) implements Wire {}
 
     /** Asks a member about its machine. The reply is a {@link Report}. */
     @JsonTypeName("replica_probe")
