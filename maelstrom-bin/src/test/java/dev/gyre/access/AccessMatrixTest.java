@@ -103,6 +103,7 @@ class AccessMatrixTest {
             keep_alive_ok replica_turn_answers replica_located
             open_session_ok close_session_ok applied refused session_expired session_full watch_ok program_version
             program_version_ok state_hash replica_opened replica_done replica_answers replica_events replica_probe
+            replica_release
                     replica_report replica_step replica_step_ok replica_refuse""");
 
     private static final Map<String, String> CLUSTER_JOB = Map.of(

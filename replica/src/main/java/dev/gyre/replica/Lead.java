@@ -5,9 +5,13 @@ import java.util.Optional;
 /**
  * One period in which this process is the leader.
  *
- * <p>A leader can be deposed without knowing it yet, for example during a long pause, so two leaders may briefly act at
- * the same time, and its task may even start after that of its successor. Make decisions through the state machine, or send the {@link #fencingToken} with every change to
- * another system.
+ * <p>The period ends by a deadline on this process's own clock, which the leader extends while a majority confirms it. So
+ * it ends even if the node's thread, disk or network hangs, and the next leader's begins only after that. This assumes that
+ * the members have the same election timeout, and that their monotonic clocks keep running at rates within 10 % of real
+ * time. If a leader that has missed its deadline is confirmed again, a new period begins with the same token.
+ *
+ * <p>A process can still be paused between a check of {@link #isActive} and its next action, and a request can be delayed
+ * on its way. Make decisions through the state machine, or send the {@link #fencingToken} with every change to another system.
  *
  * @see Replica#whileLeading
  */
@@ -29,7 +33,7 @@ public interface Lead {
      */
     long fencingToken();
 
-    /** Returns whether this process is still the leader, as far as it knows. Once false, the result stays false. */
+    /** Returns whether this period has neither ended nor reached its deadline. Once false, the result stays false. */
     boolean isActive();
 
     /**

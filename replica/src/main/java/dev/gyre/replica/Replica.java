@@ -18,6 +18,7 @@ import dev.gyre.raft.RaftService;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.replica.client.ClientCore;
+import dev.gyre.replica.thread.Fallbacks;
 import dev.gyre.replica.thread.FutureBridge;
 import dev.gyre.replica.thread.LeaderThread;
 import dev.gyre.replica.thread.RunningNode;
@@ -291,13 +292,14 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
 
     /**
      * Runs a task whenever this replica becomes the leader, and returns immediately. The task starts when the replica
-     * has applied all commands of earlier leaders. It runs on a thread of its own, which is interrupted when the replica
-     * learns that it is no longer the leader, or stops. It does not start again before it has returned.
+     * has applied all commands of earlier leaders, and their tasks have returned or passed their {@linkplain Lead deadline}.
+     * It runs on a thread of its own, which is interrupted when the replica is deposed, misses its own deadline, or
+     * stops. It does not start again before it has returned.
      *
      * @throws IllegalStateException if the replica has been closed or has stopped
      */
     public void whileLeading(Lead.Task task) {
-        var thread = new LeaderThread(nodeId, task);
+        var thread = new LeaderThread(nodeId, task, bridge::execute, this::whyNotLeading);
         synchronized (tasks) {
             if (isClosing) {
                 throw new IllegalStateException(nodeId + " has stopped, and will not lead again");
@@ -305,13 +307,14 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
             tasks.add(thread);
             thread.start();
         }
-        bridge.execute(() -> service.onLeadership(token -> thread.changed(token, whyNotLeading())));
+        bridge.execute(() -> service.member().lease().add(thread));
     }
 
     private String whyNotLeading() {
         return service.leader()
-                .map(leader ->
-                        leader.equals(nodeId) ? "the machine has halted, or is being rolled back" : leader + " leads")
+                .map(leader -> leader.equals(nodeId)
+                        ? "the machine has halted, or was rolled back or restored"
+                        : leader + " leads")
                 .orElse(nodeId + " has stepped down or lost its majority, and knows no leader");
     }
 
@@ -325,7 +328,7 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      * a member whose state differs. Each element says what is wrong and what to do.
      */
     public CompletableFuture<List<String>> problems() {
-        return inspect(service::problems);
+        return findings().thenApply(found -> found.stream().map(Problem::text).toList());
     }
 
     /**
@@ -334,7 +337,7 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      * @since 0.4.0
      */
     public CompletableFuture<List<Problem>> findings() {
-        return inspect(service::findings);
+        return Fallbacks.orElse(inspect(service::findings), service.raft().internals()::findingsIfBlocked);
     }
 
     /** Returns a future of the members that this replica {@linkplain RaftService#liveMembers believes to be alive}. */

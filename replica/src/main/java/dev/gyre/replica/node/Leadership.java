@@ -1,6 +1,7 @@
 package dev.gyre.replica.node;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
@@ -47,6 +48,9 @@ final class Leadership {
     private final NodeContext<?, Runnable> node;
     private final RaftService<Entry> raft;
     private final Engine engine;
+    private final Applier applier;
+    private final GroupClock clock;
+    private final LeaderLease lease;
     private final Members members;
     private final LongFunction<Leader> leaders;
     private final Duration forwardTimeout;
@@ -69,11 +73,17 @@ final class Leadership {
     /** Why this member cannot serve as the leader although it may be elected, if there is a reason. */
     private Optional<Problem> suspension = Optional.empty();
 
-    /** @param leaders creates the leader of a term */
+    /**
+     * @param address the name of the group in requests
+     * @param leaders creates the leader of a term
+     */
     Leadership(
             NodeContext<?, Runnable> node,
             RaftService<Entry> raft,
             Engine engine,
+            Applier applier,
+            GroupClock clock,
+            String address,
             Members members,
             LongFunction<Leader> leaders,
             RaftOptions<?> options) {
@@ -82,6 +92,13 @@ final class Leadership {
         this.engine = engine;
         this.members = members;
         this.leaders = leaders;
+        this.applier = applier;
+        this.clock = clock;
+        lease = new LeaderLease(
+                node,
+                clock.steady(),
+                options.settings().timing(),
+                new LeasingGroup(node.networkFor(Wire.class), address));
         forwardTimeout = options.proposals().timeout();
         patience = Collections.min(List.of(
                 Duration.ofNanos(options.settings().timing().electionTimeoutMaxNanos()), Duration.ofSeconds(1)));
@@ -108,7 +125,17 @@ final class Leadership {
         listeners.add(listener);
     }
 
+    LeaderLease lease() {
+        return lease;
+    }
+
+    Promise<Wire> released(Wire.Release release) {
+        lease.released(release.token());
+        return Promises.ok(new Wire.Done());
+    }
+
     void stateChanged() {
+        clock.setSessionTimeout(applier.summary().sessionTimeoutNanos());
         leader.ifPresent(Leader::stateChanged);
     }
 
@@ -122,6 +149,7 @@ final class Leadership {
         if (term != electedTerm) {
             resign();
             electedTerm = term;
+            lease.termChanged();
             catchUp(attempt);
         }
         serveWaiting();
@@ -145,6 +173,8 @@ final class Leadership {
         if (leader.isPresent()) {
             leader.get().end();
             leader = Optional.empty();
+            clock.setLeading(false);
+            lease.end();
             announce();
         }
     }
@@ -166,6 +196,7 @@ final class Leadership {
             if (!isCurrent(own)) {
                 return Promises.<Boolean>unavailable(RaftProblem.NOT_LEADER.problem("the leader has changed"));
             }
+            lease.caughtUp(applier.summary().group() == 0, applier.summary().fencingToken());
             var candidate = leaders.apply(electedTerm);
             return candidate.prepare().map(token -> isCurrent(own) && lead(candidate, token));
         });
@@ -179,7 +210,9 @@ final class Leadership {
     private boolean lead(Leader prepared, long token) {
         leader = Optional.of(prepared);
         fencingToken = token;
+        clock.setLeading(true);
         prepared.start();
+        lease.begin(token);
         announce();
         serveWaiting();
         return true;
@@ -199,7 +232,10 @@ final class Leadership {
      */
     Promise<Wire> serve(Wire.Request request, boolean mayForward, Function<Leader, Promise<Wire>> atLeader) {
         if (leader.isPresent()) {
-            return atLeader.apply(leader.get());
+            var reply = atLeader.apply(leader.get());
+            clock.requestBegan();
+            reply.whenDone(outcome -> clock.requestEnded(isAnswer(outcome)));
+            return reply;
         }
         if (leaderId.isPresent() && !leaderId.get().equals(node.nodeId())) {
             return forward(request, mayForward);
@@ -212,6 +248,12 @@ final class Leadership {
         }
         waiting.add(new Waiting(request, mayForward, atLeader, new Promise<>()));
         return waiting.getLast().reply;
+    }
+
+    private static boolean isAnswer(Outcome<Wire> outcome) {
+        return outcome instanceof Outcome.Failed<Wire>(var error)
+                ? !error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)
+                : outcome instanceof Outcome.Ok;
     }
 
     private Problem whyNotServing() {
@@ -269,6 +311,30 @@ final class Leadership {
     private void abandonForwarded() {
         while (!forwarded.isEmpty()) {
             forwarded.removeFirst().complete(Outcome.of(new RpcError(ErrorCode.TIMEOUT, "the leader has changed")));
+        }
+    }
+
+    private final class LeasingGroup implements LeaderLease.Group {
+        private final Network<Wire> network;
+        private final String address;
+
+        LeasingGroup(Network<Wire> network, String address) {
+            this.network = network;
+            this.address = address;
+        }
+
+        @Override
+        public Promise<Boolean> confirm() {
+            long own = attempt;
+            return raft.read().map(index -> isCurrent(own));
+        }
+
+        @Override
+        public void release(long token) {
+            for (var member : members.others()) {
+                // A member that misses this, or runs a release that refuses it, waits for the lease to end.
+                var unused = network.rpc(member, new Wire.Release(address, token), forwardTimeout);
+            }
         }
     }
 }

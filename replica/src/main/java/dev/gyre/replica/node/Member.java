@@ -131,8 +131,16 @@ public final class Member<C, R, S extends Machine<C, R>> {
                 node, members, storage, engine, group, program.version(), settings.hashInterval(), meters);
         // Drawn once, because the first entry of an attempt to lead may still be committed after a second attempt.
         long newGroup = node.random().nextLong(1, 1L << 53);
-        leadership =
-                new Leadership(node, raft, engine, members, term -> leaderOf(term, newGroup, node, members), options);
+        leadership = new Leadership(
+                node,
+                raft,
+                engine,
+                applier,
+                clock,
+                address,
+                members,
+                term -> leaderOf(term, newGroup, node, members),
+                options);
         applier.onChange(this::stateChanged);
         boolean rollsBack = settings.rollsBack().orElse(hooks.equals(SimulationHooks.NONE));
         recovery = new Recovery(node, raft, engine, machine, applier, members, leadership, group, address, rollsBack);
@@ -244,6 +252,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
             case Wire.Watch watch -> watches.serve(watch, origin == Origin.LOCAL);
             case Wire.Open open -> leadership.serve(open, mayForward, leader -> leader.open(open));
             case Wire.Close close -> leadership.serve(close, mayForward, leader -> leader.close(close));
+            case Wire.Release release -> leadership.released(release);
             case Wire.Step step -> leadership.serve(step, mayForward, leader -> leader.restore(step.control()));
             case Wire.Probe probe -> Promises.ok(recovery.report(settings.version()));
             case Wire.Refuse refuse -> recovery.refuse(refuse, mayForward);
@@ -314,6 +323,10 @@ public final class Member<C, R, S extends Machine<C, R>> {
 
     public Optional<String> leader() {
         return leadership.leaderId();
+    }
+
+    public LeaderLease lease() {
+        return leadership.lease();
     }
 
     /** Registers a listener for the fencing token with which this member leads, starting with the current one. */

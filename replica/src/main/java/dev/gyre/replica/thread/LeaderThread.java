@@ -1,29 +1,51 @@
 package dev.gyre.replica.thread;
 
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Promise;
 import dev.gyre.replica.Lead;
+import dev.gyre.replica.node.LeaderLease;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The thread that runs one task of an application, once in each term in which the node leads. */
-public final class LeaderThread {
+/**
+ * The thread that runs one task of an application, once in each period in which the node has the {@link LeaderLease}. It
+ * is interrupted at the lease's deadline without any help from the node's thread.
+ */
+public final class LeaderThread implements LeaderLease.Holder {
     private static final Logger log = LoggerFactory.getLogger(LeaderThread.class);
 
     private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 
+    private final String nodeId;
     private final Lead.Task task;
+    private final Executor loop;
+    private final Supplier<String> whyRevoked;
     private final Thread thread;
 
-    /** The fencing token with which the node leads, or 0. */
-    private long term;
+    /** The period that has not ended, if there is one. */
+    private @Nullable Period current;
 
+    /** The promise that waits for the task to return. */
+    private @Nullable Promise<Boolean> returned;
+
+    private boolean isInTask;
     private boolean isStopped;
-    private String endReason = "";
 
-    public LeaderThread(String nodeId, Lead.Task task) {
+    /**
+     * @param loop runs actions on the node's thread
+     * @param whyRevoked returns why the node has stopped leading; it is called on that thread
+     */
+    public LeaderThread(String nodeId, Lead.Task task, Executor loop, Supplier<String> whyRevoked) {
+        this.nodeId = nodeId;
         this.task = task;
+        this.loop = loop;
+        this.whyRevoked = whyRevoked;
         thread = Thread.ofPlatform().daemon().name("gyre-lead-" + nodeId).unstarted(this::run);
     }
 
@@ -31,25 +53,58 @@ public final class LeaderThread {
         thread.start();
     }
 
-    /**
-     * Reports the fencing token with which the node now leads, if any.
-     *
-     * @param reason why the previous leadership has ended, if there was one
-     */
-    public synchronized void changed(OptionalLong token, String reason) {
-        if (!isStopped && term != token.orElse(0)) {
-            endReason = term == 0 ? endReason : reason;
-            term = token.orElse(0);
+    @Override
+    public long nowNanos() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public synchronized void extend(long token, long deadlineNanos) {
+        expireIfDue();
+        if (isStopped || deadlineNanos - (current == null ? nowNanos() : current.deadlineNanos) <= 0) {
+            return;
+        }
+        if (current == null) {
+            current = new Period(token);
+            notifyAll();
+        }
+        current.cancelAlarm();
+        current.deadlineNanos = deadlineNanos;
+        current.alarm = Alarms.after(deadlineNanos - nowNanos(), this::expireIfDue);
+    }
+
+    private synchronized void expireIfDue() {
+        if (current != null && nowNanos() - current.deadlineNanos >= 0) {
+            end(nodeId + " could not confirm in time that it still leads");
+        }
+    }
+
+    @Override
+    public synchronized Promise<Boolean> revoke() {
+        end(whyRevoked.get());
+        if (!isInTask) {
+            return Promise.of(new Outcome.Ok<>(true));
+        }
+        if (returned == null) {
+            returned = new Promise<>();
+        }
+        return returned;
+    }
+
+    private synchronized void end(String reason) {
+        if (current != null) {
+            current.endReason = Optional.of(reason);
+            current.cancelAlarm();
+            current = null;
             thread.interrupt();
         }
     }
 
     /** Ends the current task, and starts no other. */
     public synchronized void stop(String reason) {
-        endReason = term == 0 ? endReason : reason;
         isStopped = true;
-        term = 0;
-        thread.interrupt();
+        end(reason);
+        notifyAll();
     }
 
     /** Waits for the task to return after {@link #stop}, and returns whether it has. */
@@ -57,41 +112,47 @@ public final class LeaderThread {
         return thread.equals(Thread.currentThread()) || thread.join(timeout);
     }
 
-    private synchronized Optional<String> endReasonOf(long candidate) {
-        return term == candidate ? Optional.empty() : Optional.of(endReason);
-    }
-
     private void run() {
-        for (long served = awaitTermAfter(0); served != 0; served = awaitTermAfter(served)) {
-            serve(new Term(served));
+        for (var period = enterNext(); period != null; period = enterNext()) {
+            serve(period);
+            leave().ifPresent(waiting -> loop.execute(() -> waiting.complete(new Outcome.Ok<>(true))));
         }
     }
 
-    /** Returns the next term to serve, or 0 when the thread has been stopped. */
-    private synchronized long awaitTermAfter(long served) {
-        while (!isStopped && (term == 0 || term == served)) {
+    /** Waits for the next period to serve. Returns null when the thread has been stopped. */
+    private synchronized @Nullable Period enterNext() {
+        while (!isStopped && (current == null || current.hasStarted)) {
             try {
                 wait();
-            } catch (InterruptedException changed) {
-                // An interrupt is how this thread learns of a change.
+            } catch (InterruptedException ended) {
+                // A period has ended whose task had already returned.
             }
         }
-        // Clears the interrupt that announced this term, which would otherwise end the task.
+        // The interrupt that ended an earlier period must not end this one.
         var unused = Thread.interrupted();
-        return term;
+        if (current != null) {
+            current.hasStarted = true;
+            isInTask = true;
+        }
+        return current;
+    }
+
+    private synchronized Optional<Promise<Boolean>> leave() {
+        var waiting = Optional.ofNullable(returned);
+        returned = null;
+        isInTask = false;
+        return waiting;
     }
 
     private void serve(Lead lead) {
-        for (boolean isRetry = false; lead.isActive(); isRetry = true) {
+        while (lead.isActive()) {
             try {
-                if (isRetry) {
-                    Thread.sleep(RESTART_DELAY);
-                }
                 task.run(lead);
                 return;
             } catch (Exception | Error failure) {
                 if (lead.isActive()) {
                     log.error("the leader's task has failed, and restarts in a second", failure);
+                    pause(lead);
                 } else if (!(failure instanceof InterruptedException)) {
                     log.warn("the leader's task has failed after the end of its leadership", failure);
                 }
@@ -99,26 +160,50 @@ public final class LeaderThread {
         }
     }
 
-    private final class Term implements Lead {
-        private final long number;
+    private static void pause(Lead lead) {
+        var unused = Thread.interrupted(); // the task may have interrupted itself
+        try {
+            if (lead.isActive()) {
+                Thread.sleep(RESTART_DELAY);
+            }
+        } catch (InterruptedException ended) {
+            // The caller finds that the leadership has ended.
+        }
+    }
 
-        Term(long number) {
-            this.number = number;
+    private final class Period implements Lead {
+        private final long token;
+        private long deadlineNanos;
+        private @Nullable Future<?> alarm;
+        private boolean hasStarted;
+        private Optional<String> endReason = Optional.empty();
+
+        Period(long token) {
+            this.token = token;
+        }
+
+        void cancelAlarm() {
+            if (alarm != null) {
+                alarm.cancel(false);
+            }
         }
 
         @Override
         public long fencingToken() {
-            return number;
+            return token;
         }
 
         @Override
         public boolean isActive() {
-            return endReasonOf(number).isEmpty();
+            return endReason().isEmpty();
         }
 
         @Override
         public Optional<String> endReason() {
-            return endReasonOf(number);
+            synchronized (LeaderThread.this) {
+                expireIfDue(); // after a pause of the process, the task may run before the alarm
+                return endReason;
+            }
         }
     }
 }

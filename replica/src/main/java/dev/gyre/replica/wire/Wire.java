@@ -259,6 +259,10 @@ public sealed interface Wire extends Envelope {
         }
     }
 
+    /** Reports that no leader's task runs with a fencing token any longer. The reply is a {@link Done}. */
+    @JsonTypeName("replica_release")
+    record Release(String group, long token) implements Request {}
+
     /** Asks the leader to put a step of a restore into the log. The reply is a {@link StepOk}. */
     @JsonTypeName("replica_step")
     record Step(String group, Control control) implements Request {}
