@@ -132,6 +132,7 @@ public final class ReplicaService<C, R, S extends Machine<C, R>> implements Serv
      * Registers a listener for this node's leadership. It receives a {@linkplain Lead#fencingToken fencing token} when
      * the node has been elected and has applied all earlier commands, and an empty value when the node learns that it
      * is no longer the leader. If the node is already leading, the listener is called before this method returns.
+     * Unlike a task of {@link Replica#whileLeading}, it has no deadline, so two nodes may have a token at the same time.
      */
     public void onLeadership(Consumer<OptionalLong> listener) {
         member.onLeadership(listener);

@@ -78,6 +78,10 @@ final class Operator {
         return call(leader, new Admin.Transfer(nodes.get((nodes.indexOf(leader) + 1) % nodes.size())));
     }
 
+    Promise<Admin> transferTo(String node) {
+        return call(node, new Admin.Transfer(node));
+    }
+
     Promise<List<Problem>> problems(String node) {
         return client.call(node, new GroupRequest.Report(group), TIMEOUT)
                 .map(report -> ((GroupRequest.ReportOk) report).findings());

@@ -103,6 +103,10 @@ final class Script {
         return run.client(Wire.class);
     }
 
+    SimulationRun<ReplicaProtocol> simulation() {
+        return run;
+    }
+
     Operator operator(String group) {
         return new Operator(run, group);
     }

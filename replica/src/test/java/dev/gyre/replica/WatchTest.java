@@ -56,13 +56,15 @@ class WatchTest {
     }
 
     @Test
-    void watchOfAQuietPrefixOutlastsABurstOnOtherTopics() {
+    void watchOfAQuietPrefixOutlastsABurstOnOtherTopicsAndARestart() {
         var spec = Registry.SPEC.withEventHistory(1000);
         Script.run(spec, script -> {
             var client = script.client(spec);
             var burst = IntStream.range(0, 1000).mapToObj(i -> new Registry.Put("loud/" + i, "value"));
             script.get(() -> Promise.all(burst.map(client::submit).toList()), outcomes -> {});
             script.get(() -> client.submit(new Registry.Put("quiet/a", "value")), previous -> {});
+            script.pause(Duration.ofSeconds(5));
+            script.restartAll();
             script.get(() -> client.watch("quiet/", 0, next -> !next.topic().equals("quiet/a")), index -> {});
             script.expectError(() -> client.watch("loud/", 0, next -> true), "have been discarded");
         });
