@@ -178,9 +178,7 @@
                 <root>${project.basedir}/../examples/src/test/java</root>
               </compileSourceRoots>
               <testIncludes>
-                <include>dev/gyre/compatibility/*.java</include>
-                <include>dev/gyre/orders/*.java</include>
-                <include>dev/gyre/rules/*.java</include>
+                <include>dev/gyre/**/*.java</include>
                 <include>com/example/v1/Ledger.java</include>
                 <include>com/example/v1/Orders.java</include>
                 <include>com/example/v1/Sales.java</include>
@@ -193,6 +191,7 @@
               </compilerArgs>
               <testExcludes>
                 <exclude>com/example/**/*Test.java</exclude>
+                <exclude>dev/gyre/examples/**</exclude>
               </testExcludes>
             </configuration>
           </execution>
