@@ -1,23 +1,18 @@
 package dev.gyre.examples.txn;
 
-import com.fasterxml.jackson.annotation.JsonFormat;
-import com.fasterxml.jackson.annotation.JsonProperty;
-import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Event;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
-import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.host.Flags;
 import dev.gyre.core.host.Node;
+import dev.gyre.core.kv.RegisterOp;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Totally available, read-committed transactions over registers. It shows how little ordering that isolation level
@@ -46,10 +41,10 @@ public final class TxnRwRegisterNode implements Service<TxnRwRegisterNode.Msg, T
     /** The messages of this node. */
     public sealed interface Msg {
         /** Requests a transaction. */
-        record Txn(List<Op> txn) implements Msg {}
+        record Txn(List<RegisterOp> txn) implements Msg {}
 
         /** The reply to a committed transaction: its operations, with the results of the reads filled in. */
-        record TxnOk(List<Op> txn) implements Msg {}
+        record TxnOk(List<RegisterOp> txn) implements Msg {}
 
         /** Sent between replicas: writes that may be new to the receiver. */
         record Merge(SortedMap<Long, Version> registers) implements Msg {}
@@ -57,24 +52,6 @@ public final class TxnRwRegisterNode implements Service<TxnRwRegisterNode.Msg, T
         /** Acknowledges a {@link Merge}. */
         record MergeOk() implements Msg {}
     }
-
-    /** The kinds of operations. */
-    public enum Kind {
-        /** Reads a register. */
-        @JsonProperty("r")
-        READ,
-        /** Overwrites a register. */
-        @JsonProperty("w")
-        WRITE
-    }
-
-    /**
-     * An operation of a transaction; on the wire an array such as {@code ["r", 3, null]}.
-     *
-     * @param value the value that is written or was read; none in a request to read, and for a register without a value
-     */
-    @JsonFormat(shape = JsonFormat.Shape.ARRAY)
-    public record Op(Kind kind, long key, @Nullable Long value) {}
 
     /** A value with the stamp of the transaction that wrote it: a Lamport time and a replica. */
     public record Version(long value, long time, String node) {
@@ -128,31 +105,21 @@ public final class TxnRwRegisterNode implements Service<TxnRwRegisterNode.Msg, T
         }
     }
 
-    private List<Op> run(List<Op> ops) {
-        var done = new ArrayList<Op>();
+    private List<RegisterOp> run(List<RegisterOp> ops) {
         var written = new TreeMap<Long, Version>();
-        for (var op : ops) {
-            switch (op.kind()) {
-                case READ -> {
-                    var version = written.getOrDefault(op.key(), registers.get(op.key()));
-                    done.add(new Op(Kind.READ, op.key(), version == null ? null : version.value()));
-                }
-                case WRITE -> {
-                    written.put(op.key(), new Version(valueOf(op), time + 1, network.nodeId()));
-                    done.add(op);
-                }
-            }
-        }
+        var done = ops.stream().map(op -> run(op, written)).toList();
         written.forEach(this::learn);
         peers.forEach(peer -> peer.add(written));
         return done;
     }
 
-    private static long valueOf(Op write) {
-        if (write.value() == null) {
-            throw new RpcError(ErrorCode.MALFORMED_REQUEST, "a write of key " + write.key() + " needs a value");
+    private RegisterOp run(RegisterOp op, SortedMap<Long, Version> written) {
+        if (op instanceof RegisterOp.Write(long key, long value)) {
+            written.put(key, new Version(value, time + 1, network.nodeId()));
+            return op;
         }
-        return write.value();
+        var version = written.getOrDefault(op.key(), registers.get(op.key()));
+        return new RegisterOp.Read(op.key(), version == null ? null : version.value());
     }
 
     private void learn(long key, Version version) {

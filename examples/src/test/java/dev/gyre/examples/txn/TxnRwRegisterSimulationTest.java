@@ -10,13 +10,13 @@ import dev.gyre.core.checker.elle.ListAppendChecker;
 import dev.gyre.core.checker.elle.RegisterOp;
 import dev.gyre.core.checker.elle.RwRegisterChecker;
 import dev.gyre.core.history.Operation;
+import dev.gyre.core.kv.RegisterOp.Read;
+import dev.gyre.core.kv.RegisterOp.Write;
 import dev.gyre.core.simulation.FaultKind;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.examples.Processes;
-import dev.gyre.examples.txn.TxnRwRegisterNode.Kind;
 import dev.gyre.examples.txn.TxnRwRegisterNode.Msg;
-import dev.gyre.examples.txn.TxnRwRegisterNode.Op;
 import dev.gyre.examples.txn.TxnRwRegisterNode.Signal;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
@@ -49,9 +49,9 @@ final class TxnRwRegisterSimulationTest {
 
     private static Msg request(List<RegisterOp> ops) {
         return new Msg.Txn(ops.stream()
-                .map(op -> switch (op) {
-                    case RegisterOp.Read(var key, var value) -> new Op(Kind.READ, Long.parseLong(key), null);
-                    case RegisterOp.Write(var key, long value) -> new Op(Kind.WRITE, Long.parseLong(key), value);
+                .<dev.gyre.core.kv.RegisterOp>map(op -> switch (op) {
+                    case RegisterOp.Read(var key, var value) -> new Read(Long.parseLong(key), null);
+                    case RegisterOp.Write(var key, long value) -> new Write(Long.parseLong(key), value);
                 })
                 .toList());
     }
@@ -61,13 +61,12 @@ final class TxnRwRegisterSimulationTest {
                 .txn().stream().map(TxnRwRegisterSimulationTest::answer).toList();
     }
 
-    private static RegisterOp answer(Op op) {
+    private static RegisterOp answer(dev.gyre.core.kv.RegisterOp op) {
         var key = Long.toString(op.key());
-        var value = op.value();
-        if (value == null) {
-            return RegisterOp.read(key);
-        }
-        return op.kind() == Kind.READ ? RegisterOp.read(key, value) : RegisterOp.write(key, value);
+        return switch (op) {
+            case Read read -> read.value() == null ? RegisterOp.read(key) : RegisterOp.read(key, read.value());
+            case Write write -> RegisterOp.write(key, write.value());
+        };
     }
 
     private static Processes<Msg, List<RegisterOp>, List<RegisterOp>> transactions(SimulationRun<Msg> run) {
@@ -92,7 +91,7 @@ final class TxnRwRegisterSimulationTest {
         var processes = transactions(run);
         var replicas = new ArrayList<Promise<Msg>>();
         var all = new Msg.Txn(LongStream.range(0, KEYS)
-                .mapToObj(key -> new Op(Kind.READ, key, null))
+                .<dev.gyre.core.kv.RegisterOp>mapToObj(key -> new Read(key, null))
                 .toList());
         run.whenSettled(() ->
                 run.nodeIds().forEach(node -> replicas.add(run.client().call(node, all, Duration.ofSeconds(1)))));

@@ -6,9 +6,8 @@ import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
-import dev.gyre.examples.txn.TxnRwRegisterNode.Kind;
+import dev.gyre.core.kv.RegisterOp;
 import dev.gyre.examples.txn.TxnRwRegisterNode.Msg;
-import dev.gyre.examples.txn.TxnRwRegisterNode.Op;
 import dev.gyre.examples.txn.TxnRwRegisterNode.Signal;
 import dev.gyre.examples.txn.TxnRwRegisterNode.Version;
 import java.time.Duration;
@@ -96,11 +95,11 @@ final class RegisterReplica implements Service<Msg, Signal> {
         network.broadcast(new Msg.Merge(new TreeMap<>(news)));
     }
 
-    private SortedMap<Long, Version> written(List<Op> ops) {
+    private SortedMap<Long, Version> written(List<RegisterOp> ops) {
         var written = new TreeMap<Long, Version>();
         for (var op : ops) {
-            if (op.kind() == Kind.WRITE && op.value() != null) {
-                written.put(op.key(), new Version(op.value(), time + 1, network.nodeId()));
+            if (op instanceof RegisterOp.Write(long key, long value)) {
+                written.put(key, new Version(value, time + 1, network.nodeId()));
                 if (flaw == Flaw.SHOWS_INTERMEDIATE) {
                     offer(written);
                 }
@@ -109,17 +108,16 @@ final class RegisterReplica implements Service<Msg, Signal> {
         return written;
     }
 
-    private List<Op> run(List<Op> ops) {
-        var done = new ArrayList<Op>();
+    private List<RegisterOp> run(List<RegisterOp> ops) {
+        var done = new ArrayList<RegisterOp>();
         var own = new TreeMap<Long, @Nullable Long>();
         for (var op : ops) {
-            if (op.kind() == Kind.WRITE) {
-                own.put(op.key(), op.value());
+            if (op instanceof RegisterOp.Write(long key, long value)) {
+                own.put(key, value);
                 done.add(op);
             } else {
                 var version = registers.get(op.key());
-                done.add(new Op(
-                        Kind.READ,
+                done.add(new RegisterOp.Read(
                         op.key(),
                         own.containsKey(op.key()) ? own.get(op.key()) : version == null ? null : version.value()));
             }
