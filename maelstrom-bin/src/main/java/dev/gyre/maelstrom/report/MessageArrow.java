@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param event the last known event of the message
  * @param from the row in which it was sent
- * @param sentNanos the time at which it was sent
+ * @param sentNanos the time at which it was sent, or {@link #OUTSIDE} if that was before the first row
  * @param to the row in which it was received or dropped, or {@link #OUTSIDE}
  * @param copy whether this is a duplicate of a message that an earlier arrow shows
  */
@@ -32,7 +32,7 @@ record MessageArrow(DiagramEvent event, int from, long sentNanos, int to, boolea
                 sentRows.put(id, row);
             } else {
                 int from = sentRows.getOrDefault(id, row);
-                long sentNanos = events.get(from).atNanos();
+                long sentNanos = from == row ? OUTSIDE : events.get(from).atNanos();
 
                 arrows.add(new MessageArrow(event, from, sentNanos, row, !ended.add(id)));
             }
@@ -54,16 +54,15 @@ record MessageArrow(DiagramEvent event, int from, long sentNanos, int to, boolea
 
     /** Returns the text of the tooltip. */
     String details() {
-        String at = NumberFormats.seconds(event.atNanos(), 6) + " s, after "
-                + NumberFormats.duration(event.atNanos() - sentNanos);
+        String at = NumberFormats.seconds(event.atNanos(), 6) + " s"
+                + (sentNanos == OUTSIDE ? "" : ", after " + NumberFormats.duration(event.atNanos() - sentNanos));
+        String sent = sentNanos == OUTSIDE ? "before this diagram" : "at " + NumberFormats.seconds(sentNanos, 6) + " s";
         String end = switch (event.fate()) {
             case RECEIVED -> (copy ? "\nanother copy received at " : "\nreceived at ") + at;
             case DROPPED -> "\ndropped at " + at + ": " + TextSanitizer.cut(event.reason());
             case OPEN -> "\nneither received nor dropped within this diagram";
         };
         return event.words().label() + "   " + event.route().src() + " → "
-                + event.route().dest() + "\n" + event.words().body() + "\nsent at "
-                + NumberFormats.seconds(sentNanos, 6)
-                + " s" + end;
+                + event.route().dest() + "\n" + event.words().body() + "\nsent " + sent + end;
     }
 }

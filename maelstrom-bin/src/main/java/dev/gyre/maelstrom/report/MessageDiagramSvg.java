@@ -3,6 +3,8 @@ package dev.gyre.maelstrom.report;
 import dev.gyre.maelstrom.report.DiagramColumns.Column;
 import dev.gyre.workloads.text.Phrases;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Draws a Lamport diagram. */
 final class MessageDiagramSvg {
@@ -43,7 +45,7 @@ final class MessageDiagramSvg {
 
     String render(List<FaultWindow> faults) {
         drawHeading();
-        FaultWindow.drawn(faults).forEach(this::drawFault);
+        drawFaults(faults);
         drawLines();
         drawTimes();
         var painter = new ArrowPainter(svg, columns, this::y);
@@ -84,19 +86,38 @@ final class MessageDiagramSvg {
         }
     }
 
-    private void drawFault(FaultWindow fault) {
+    /** Draws all shading before any label, so that no fault hides the name of another. */
+    private void drawFaults(List<FaultWindow> faults) {
+        var visible = faults.stream()
+                .filter(fault -> firstRowFrom(fault.fromNanos()) < endRow(fault))
+                .toList();
+        var labels = new TreeMap<Integer, FaultWindow>();
+        FaultWindow.drawn(visible).forEach(fault -> shade(fault, labels));
+        labels.forEach((row, fault) -> {
+            String name = Phrases.fitted(fault.name(), FAULT_MAX_CHARS);
+            svg.open("g").element("title", fault.details());
+            svg.element("text", name, "class", "fault", "x", columns.end(), "y", y(row) + 4);
+            svg.close();
+        });
+    }
+
+    private int endRow(FaultWindow fault) {
+        return fault.toNanos() == Long.MAX_VALUE ? events.size() : firstRowFrom(fault.toNanos() + 1);
+    }
+
+    /** Shades the rows of a fault, and reserves a free row for its label on each screen. */
+    private void shade(FaultWindow fault, Map<Integer, FaultWindow> labels) {
         int first = firstRowFrom(fault.fromNanos());
-        int end = fault.toNanos() == Long.MAX_VALUE ? events.size() : firstRowFrom(fault.toNanos() + 1);
-        if (first >= end) {
-            return;
-        }
+        int end = endRow(fault);
         double top = y(first) - ROW_HEIGHT / 2;
         double height = y(end - 1) + ROW_HEIGHT / 2 - top;
         svg.open("g").element("title", fault.details());
         svg.leaf("rect", "y", top, "width", width, "height", height, "fill", Palette.FAULT_FILL);
         for (int row = first; row < end; row = (row / ROWS_BETWEEN_NAMES + 1) * ROWS_BETWEEN_NAMES) {
-            String name = Phrases.fitted(fault.name(), FAULT_MAX_CHARS);
-            svg.element("text", name, "class", "fault", "x", columns.end(), "y", y(row) + 4);
+            int free = row;
+            while (labels.putIfAbsent(free, fault) != null) {
+                free++;
+            }
         }
         svg.close();
     }

@@ -42,7 +42,8 @@ public final class RunReport {
             throws IOException {
         if (run.hasDiagram()) {
             Files.writeString(
-                    folder.resolve(MESSAGES), diagram(folder.resolve(JOURNAL)).render(faults));
+                    folder.resolve(MESSAGES),
+                    diagram(folder.resolve(JOURNAL), run).render(faults));
         }
         Files.writeString(folder.resolve(TIMELINE), TimelinePage.render(operations, faults));
         Files.writeString(folder.resolve(LATENCY_RAW), LatencyRawChart.render(operations, faults));
@@ -57,8 +58,10 @@ public final class RunReport {
         Files.writeString(folder.resolve(INDEX), IndexPage.render(run, operations, faults));
     }
 
-    private static MessageDiagram diagram(Path journal) throws IOException {
-        var diagram = new MessageDiagram();
+    private static MessageDiagram diagram(Path journal, RunView run) throws IOException {
+        var diagram = run.failure()
+                .map(failure -> new MessageDiagram(failure.story().failedNanos()))
+                .orElseGet(MessageDiagram::new);
         if (Files.exists(journal)) {
             try (JournalReader reader = JournalReader.open(journal)) {
                 for (Optional<JournalEntry> next = reader.next(); next.isPresent(); next = reader.next()) {

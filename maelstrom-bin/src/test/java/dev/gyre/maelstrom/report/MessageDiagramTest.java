@@ -205,6 +205,34 @@ class MessageDiagramTest {
         assertThat(svg.texts("text")).contains("No messages were sent.");
     }
 
+    @Test
+    void longRunIsCutAroundItsFailure() {
+        var diagram = new MessageDiagram(7_000);
+        for (int i = 1; i <= 10_000; i++) {
+            diagram.add(new Sent(i, i, "n0", "n1", body("m" + i)));
+        }
+        int last = 7_000 + MessageDiagram.AFTERMATH_EVENTS;
+        int dropped = last - MessageDiagram.EVENTS_MAX;
+
+        assertThat(Xml.parse(diagram.render(List.of())).texts("text"))
+                .contains("m" + (dropped + 1), "m7000", "m" + last)
+                .doesNotContain("m" + dropped, "m" + (last + 1));
+    }
+
+    @Test
+    void overlappingFaultsHaveTheirLabelsApartAndAboveAllShading() {
+        var diagram = new MessageDiagram();
+        message(1, "n0", "n1", body("gossip")).forEach(diagram::add);
+        var svg = diagram.render(
+                List.of(new FaultWindow("partition", 0, 9 * MILLI), new FaultWindow("kill", 0, 9 * MILLI)));
+
+        assertThat(Xml.parse(svg).ofClass("fault"))
+                .extracting(label -> Xml.number(label, "y"))
+                .hasSize(2)
+                .doesNotHaveDuplicates();
+        assertThat(svg.indexOf("class=\"fault\"")).isGreaterThan(svg.lastIndexOf(Palette.FAULT_FILL));
+    }
+
     @SafeVarargs
     private static Xml draw(List<JournalEntry>... messages) {
         var diagram = new MessageDiagram();
