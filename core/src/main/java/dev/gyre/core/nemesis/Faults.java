@@ -206,4 +206,11 @@ public final class Faults {
         return new IllegalArgumentException(
                 "unknown fault \"" + name + "\"; valid names are " + String.join(", ", valid));
     }
+
+    /** Returns the length of a {@linkplain #LONG_OUTAGE long outage}. */
+    public static double outageSeconds(ScheduledFault outage) {
+        return FaultArguments.number(
+                LONG_OUTAGE,
+                FaultArguments.parts(LONG_OUTAGE, outage.what(), "600").getFirst());
+    }
 }

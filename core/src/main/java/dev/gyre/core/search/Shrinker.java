@@ -1,6 +1,7 @@
 package dev.gyre.core.search;
 
 import dev.gyre.core.harness.ShrinkBudget;
+import dev.gyre.core.nemesis.Faults;
 import dev.gyre.core.nemesis.ScheduledFault;
 import dev.gyre.core.simulation.Reduction;
 import java.util.ArrayList;
@@ -21,6 +22,9 @@ import java.util.stream.IntStream;
 public final class Shrinker<S extends Shrinkable<S>> {
     /** The bisection for the end of a run stops at this fraction of its length. */
     private static final int END_PRECISION = 32;
+
+    /** The lengths that are tried for a long outage. Neighbours leave periodic timers in different phases. */
+    private static final List<Integer> OUTAGE_SECONDS = List.of(1, 2, 3, 4, 5, 10, 20, 30, 100, 200, 300, 1_000);
 
     private final Predicate<S> reproduces;
     private final ShrinkBudget budget;
@@ -46,12 +50,14 @@ public final class Shrinker<S extends Shrinkable<S>> {
     }
 
     private S shrink() {
+        shortenOutages();
         cutEnd();
         S before;
         do {
             before = smallest;
             reduce(new Shrinkable.Part<S, ScheduledFault>(Shrinkable::faults, Shrinkable::withFaults));
             IntStream.range(0, smallest.faults().size()).forEach(this::reduceTargets);
+            shortenOutages();
             smallest.parts().forEach(this::reduce);
             tryEach(Shrinkable::smallerClusters);
             tryEach(Shrinkable::shorterTimes);
@@ -72,7 +78,7 @@ public final class Shrinker<S extends Shrinkable<S>> {
         return true;
     }
 
-    /** Cuts off the end of the run by bisection. This comes first, because it makes all further attempts cheaper. */
+    /** Cuts off the end of the run by bisection. This comes early, because it makes all further attempts cheaper. */
     private void cutEnd() {
         long precisionNanos = smallest.timeLimitNanos() / END_PRECISION + 1;
         long passesNanos = 0;
@@ -82,6 +88,28 @@ public final class Shrinker<S extends Shrinkable<S>> {
                 passesNanos = middleNanos;
             }
         }
+    }
+
+    /** Gives each long outage the shortest length that still fails. An outage has most of the steps of its run. */
+    private void shortenOutages() {
+        for (int i = 0; i < smallest.faults().size(); i++) {
+            var fault = smallest.faults().get(i);
+            if (!fault.fault().equals(Faults.LONG_OUTAGE)) {
+                continue;
+            }
+            for (int seconds : OUTAGE_SECONDS) {
+                if (seconds >= Faults.outageSeconds(fault)
+                        || keepIfFailing(withFault(i, fault.on(List.of(Integer.toString(seconds)))))) {
+                    break;
+                }
+            }
+        }
+    }
+
+    private S withFault(int index, ScheduledFault fault) {
+        var faults = new ArrayList<>(smallest.faults());
+        faults.set(index, fault);
+        return smallest.withFaults(faults);
     }
 
     private void tryEach(Function<S, List<UnaryOperator<S>>> pass) {
@@ -106,11 +134,7 @@ public final class Shrinker<S extends Shrinkable<S>> {
         if (fault.what().size() > 1 && !fault.fault().equals("partition")) {
             Reduction.smallest(
                     fault.what(),
-                    fewer -> {
-                        var faults = new ArrayList<>(smallest.faults());
-                        faults.set(index, fault.on(fewer));
-                        return !fewer.isEmpty() && keepIfFailing(smallest.withFaults(faults));
-                    },
+                    fewer -> !fewer.isEmpty() && keepIfFailing(withFault(index, fault.on(fewer))),
                     budget::isSpent);
         }
     }

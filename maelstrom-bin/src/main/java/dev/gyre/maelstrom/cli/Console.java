@@ -4,10 +4,13 @@ import dev.gyre.workloads.engine.Progress;
 import dev.gyre.workloads.text.Phrases;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 
 /**
@@ -27,6 +30,13 @@ final class Console {
     private final PrintStream err;
     private final boolean terminal;
     private boolean progressShown;
+    private String activity = "working";
+    private long activitySinceNanos = System.nanoTime();
+
+    /** Work that may take long. */
+    interface Work<T> {
+        T run() throws IOException, InterruptedException;
+    }
 
     Console(PrintStream out, PrintStream err, boolean terminal) {
         this.out = out;
@@ -77,6 +87,34 @@ final class Console {
 
     /** Shows a progress line. On a terminal, the next output replaces it. */
     synchronized void progress(String line) {
+        working(line);
+        show(line);
+    }
+
+    /** Names the current activity, which {@link #withProgress} shows if it lasts. */
+    synchronized void working(String description) {
+        activity = description;
+        activitySinceNanos = System.nanoTime();
+    }
+
+    /** Runs work, and shows the current activity with its duration whenever the work reports no progress itself. */
+    <T> T withProgress(Work<T> work) throws IOException, InterruptedException {
+        try (var ticker = Executors.newSingleThreadScheduledExecutor(
+                Thread.ofPlatform().daemon().name("progress").factory())) {
+            var unused = ticker.scheduleWithFixedDelay(
+                    this::showActivity, progressEveryNanos(), progressEveryNanos(), TimeUnit.NANOSECONDS);
+            return work.run();
+        }
+    }
+
+    private synchronized void showActivity() {
+        long nanos = System.nanoTime() - activitySinceNanos;
+        if (nanos >= Math.max(progressEveryNanos(), TimeUnit.SECONDS.toNanos(1))) {
+            show(activity + " (for " + TimeUnit.NANOSECONDS.toSeconds(nanos) + " s)");
+        }
+    }
+
+    private void show(String line) {
         if (terminal) {
             err.print("\r\u001b[K" + Phrases.fitted(line, LINE_WIDTH));
             err.flush();

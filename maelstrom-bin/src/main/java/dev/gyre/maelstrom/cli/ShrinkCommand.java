@@ -43,6 +43,7 @@ final class ShrinkCommand extends Subcommand {
                     + " simulate, and shrink that run");
         }
         var simulate = new SimulateCommand(console, store, arguments.nodeArguments());
-        return ReplayFlagsCodec.parse(simulate, arguments, folder).shrink(folder, shrinking);
+        var parsed = ReplayFlagsCodec.parse(simulate, arguments, folder);
+        return console.withProgress(() -> parsed.shrink(folder, shrinking));
     }
 }

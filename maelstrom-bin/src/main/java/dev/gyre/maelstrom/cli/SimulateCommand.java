@@ -2,6 +2,7 @@ package dev.gyre.maelstrom.cli;
 
 import dev.gyre.core.checker.Validity;
 import dev.gyre.core.harness.SecondJvm;
+import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.search.Edition;
 import dev.gyre.core.search.Sweep;
 import dev.gyre.core.simulation.StepBudget;
@@ -139,7 +140,9 @@ final class SimulateCommand extends Subcommand {
         var totals = new SweepTotals();
         var invalid = sweep.runInParallel(cores, totals::add);
         warnings.forEach(warning -> console.note("Warning: " + warning));
-        return invalid.isPresent() ? failed(nodes, invalid.get(), sweep.passed()) : sumUp(nodes, sweep, totals, first);
+        return invalid.isPresent()
+                ? console.withProgress(() -> failed(nodes, invalid.get(), sweep.passed()))
+                : sumUp(nodes, sweep, totals, first);
     }
 
     /**
@@ -238,16 +241,16 @@ final class SimulateCommand extends Subcommand {
         var settings = settings(nodes, seed.number());
         var runner = new TestRunner(store, console);
         var folder = runner.newFolder(settings);
-        var verdict = seed.trial().results().sentences().getFirst();
-        console.note("seed " + seed.number() + " fails: "
-                + verdict.lines().findFirst().orElse(""));
+        noteVerdict("seed " + seed.number(), seed.trial());
         console.note("storing it in " + folder.path());
+        console.working("storing " + seed.trial().script().describeSize());
         var report = runner.simulate(settings, arguments(settings), nodes.program(), Optional.empty(), folder);
         boolean isSame = report.results().map().equals(seed.trial().results().map());
         var shrunk = Optional.<TestRunner.Report>empty();
+        var budget = shrinking.budget(console);
         if (isSame && !skipsShrinking) {
             console.progress("shrinking the failure of seed " + seed.number());
-            shrunk = shrink(report.folder().path(), settings, nodes, Optional.empty(), shrinking);
+            shrunk = shrink(report.folder().path(), settings, nodes, Optional.empty(), seed.trial(), budget);
         }
         shrunk.map(it -> FailedRun.briefly(it.run(), it.results()))
                 .orElse(seed.trial().results().sentences())
@@ -263,6 +266,7 @@ final class SimulateCommand extends Subcommand {
             Sweep.difference(subject.transcribe(), subject.transcribe())
                     .ifPresent(text -> console.print("The first difference: " + text));
         } else if (usesSecondJvm()) {
+            console.working("repeating the seed in a second JVM");
             differenceInSecondJvm(nodes, seed.number(), 1).ifPresent(console::print);
         }
         console.print("");
@@ -271,10 +275,25 @@ final class SimulateCommand extends Subcommand {
             printReplay("Run the whole seed again:", report.folder());
         } else {
             withPage(report, settings, nodes, Optional.empty()).steps().forEach(console::print);
+            if (budget.isSpent()) {
+                stoppedAtLimit(folder.path()).forEach(console::print);
+            }
             printReplay("Run it again:", report.folder());
         }
         console.print("");
         return conclude(seed.trial().results().validity());
+    }
+
+    /** Shows the verdict at once, because the report may take a while. */
+    private void noteVerdict(String run, ScriptRunner.Outcome failed) {
+        console.note(run + " fails: "
+                + failed.results().sentences().getFirst().lines().findFirst().orElse(""));
+    }
+
+    private static List<String> stoppedAtLimit(Path folder) {
+        return List.of(
+                "Shrinking was stopped at its limit, so a smaller run may exist. To continue:",
+                "maelstrom shrink " + ReplayCommand.quoted(folder));
     }
 
     private void printShrunk(TestRunner.Report shrunk) {
@@ -310,13 +329,17 @@ final class SimulateCommand extends Subcommand {
      * Shrinks a failing run, and stores the result with its page in the run's folder.
      *
      * @param script the steps of the run, or empty if they follow from its seed
-     * @return the shrunk run, or empty if the failure is not reproducible
+     * @return the shrunk run, or empty if the failure was not reproduced within the budget
      */
     private Optional<TestRunner.Report> shrink(
-            Path folder, TestSettings settings, ProgramToSimulate nodes, Optional<Script> script, ShrinkFlags limit)
+            Path folder,
+            TestSettings settings,
+            ProgramToSimulate nodes,
+            Optional<Script> script,
+            ScriptRunner.Outcome before,
+            ShrinkBudget budget)
             throws IOException {
-        var shrunk = Shrunk.of(
-                subject(settings, nodes), script, script(folder.resolve(RunReport.SHRUNK)), limit.budget(console));
+        var shrunk = Shrunk.of(subject(settings, nodes), before, script(folder.resolve(RunReport.SHRUNK)), budget);
         if (shrunk.isEmpty()) {
             return Optional.empty();
         }
@@ -338,8 +361,7 @@ final class SimulateCommand extends Subcommand {
         var lines = new ArrayList<>(List.of(shrunk.get().heading() + ":"));
         lines.addAll(withPage(report, settings, nodes, smallest).steps());
         if (!shrunk.get().isMinimal()) {
-            lines.add("Shrinking was stopped at its limit, so a smaller run may exist. To continue:");
-            lines.add("maelstrom shrink " + ReplayCommand.quoted(folder));
+            lines.addAll(stoppedAtLimit(folder));
         }
         return Optional.of(report.with(lines));
     }
@@ -348,7 +370,22 @@ final class SimulateCommand extends Subcommand {
     int shrink(Path folder, ShrinkFlags limit) throws IOException {
         var nodes = load();
         var settings = settings(nodes, flags.seed().orElse(0L));
-        var report = shrink(folder, settings, nodes, script(folder), limit);
+        var unusedBudget = limit.budget(console); // rejects an invalid flag before the run
+        var script = script(folder);
+        console.progress("repeating the run in " + folder);
+        var before = subject(settings, nodes).run(script);
+        if (before.hasFailed()) {
+            noteVerdict("the run", before);
+        }
+        console.working("shrinking " + before.script().describeSize());
+        var budget = limit.budget(console);
+        var report = shrink(folder, settings, nodes, script, before, budget);
+        if (report.isEmpty() && budget.isSpent()) {
+            before.results().sentences().forEach(console::print);
+            console.print("");
+            stoppedAtLimit(folder).forEach(console::print);
+            return conclude(before.results().validity());
+        }
         if (report.isEmpty()) {
             console.print("This run cannot be shrunk: its history is not invalid, or the failure is not reproducible.");
             return ExitCode.UNKNOWN;

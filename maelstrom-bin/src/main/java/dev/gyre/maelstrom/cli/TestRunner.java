@@ -192,7 +192,10 @@ record TestRunner(Path store, Console console) {
         var explanation = Reporting.ofProperties()
                 .withPages(report.folder.path())
                 .withStep(step)
-                .explain(run, reached -> console.progress("recording step " + reached));
+                .explain(run, reached -> {
+                    console.progress("recording step " + reached);
+                    console.working("recording and analyzing the steps");
+                });
         explanation.map(Explanation::recorder).ifPresent(TestRunner::requireStop);
         return explanation.isPresent()
                 ? publish(report, settings, explanation.get(), true)

@@ -1,7 +1,11 @@
 package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -39,6 +43,9 @@ class ShrinkCommandTest extends CommandLineTest {
         assertThat(latest().resolve("shrunk")).doesNotExist();
 
         assertThat(command("shrink")).isOne();
+        assertThat(err())
+                .as("the verdict precedes the shrinking")
+                .containsSubsequence("repeating", "\"wrong", "shrunk run");
         assertThat(out()).contains("\nShrunk from 2 nodes, ").endsWith(ResultsFormatter.BAD + "\n");
         assertThat(latest().resolve("shrunk").resolve("script.json")).exists();
     }
@@ -67,5 +74,28 @@ class ShrinkCommandTest extends CommandLineTest {
 
         assertThat(command("shrink FOLDER/stored")).isEqualTo(254);
         assertThat(err()).contains("reproduce the failure with maelstrom simulate");
+    }
+
+    @Test
+    void runThatIsNotShrunkInTimeHasItsOwnPage() throws Exception {
+        assertThat(command(FAILING.replace("--seeds", "--shrink-time 0 --seeds")))
+                .isOne();
+
+        assertThat(latest().resolve("failure.html")).exists();
+        assertThat(latest().resolve("shrunk")).doesNotExist();
+        assertThat(command("shrink --shrink-time 0")).isOne();
+    }
+
+    @Test
+    void silentWorkShowsItsActivity() throws Exception {
+        var bytes = new ByteArrayOutputStream();
+        var stream = new PrintStream(bytes, true, StandardCharsets.UTF_8);
+        var console = new Console(stream, stream, true);
+        console.working("storing");
+
+        var shown = console.withProgress(
+                () -> await().until(() -> bytes.toString(StandardCharsets.UTF_8), text -> !text.isEmpty()));
+
+        assertThat(shown).contains("storing");
     }
 }

@@ -96,7 +96,7 @@ public final class ShrinkBenchmark {
         ScriptRunner subject = Bed.subject(mutant.workload(), mutant.program(), seeds);
         var shrunk = Shrunk.of(
                         subject,
-                        Optional.empty(),
+                        subject.run(Optional.empty()),
                         Optional.empty(),
                         new ShrinkBudget(Shrunk.RUNS_MAX, Duration.ofHours(1), Long.MAX_VALUE, line -> {}))
                 .orElseThrow();

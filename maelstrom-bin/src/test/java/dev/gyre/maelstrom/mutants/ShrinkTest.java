@@ -2,6 +2,20 @@ package dev.gyre.maelstrom.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.core.harness.ShrinkBudget;
+import dev.gyre.core.nemesis.Faults;
+import dev.gyre.core.nemesis.ScheduledFault;
+import dev.gyre.core.search.Shrinker;
+import dev.gyre.examples.echo.EchoNode;
+import dev.gyre.workloads.engine.FaultAndRequestSchedule;
+import dev.gyre.workloads.shrink.Script;
+import dev.gyre.workloads.shrink.Shrunk;
+import dev.gyre.workloads.simulate.Program;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,5 +42,43 @@ class ShrinkTest {
         assertThat(one.share()).as(String.join("\n", story)).isLessThan(0.1);
         assertThat(one.replays()).isTrue();
         assertThat(story).anyMatch(line -> line.contains("►")).hasSizeLessThan(50);
+    }
+
+    private static ShrinkBudget runs(int count) {
+        return new ShrinkBudget(count, Duration.ofHours(1), Long.MAX_VALUE, line -> {});
+    }
+
+    @Test
+    void everyAttemptIsTakenFromTheBudget() {
+        var runs = new AtomicInteger();
+        var program = new Program<EchoNode.Msg, Void>(EchoNode.Msg.class, node -> {
+            runs.addAndGet(node.nodeId().equals(node.nodeIds().getFirst()) ? 1 : 0);
+            return (event, network) -> {
+                throw new IllegalStateException("broken");
+            };
+        });
+        var subject = Bed.subject("echo", program, 1);
+        var before = subject.run(Optional.empty());
+
+        for (int budget : List.of(0, 3)) {
+            runs.set(0);
+            assertThat(Shrunk.of(subject, before, Optional.empty(), runs(budget))
+                            .isPresent())
+                    .isEqualTo(budget > 0);
+            assertThat(runs).hasValue(budget);
+        }
+    }
+
+    @Test
+    void longOutageThatIsNeededIsShortened() {
+        var outage = new ScheduledFault(Faults.LONG_OUTAGE, List.of("90000"), 0, 1);
+        var script = new Script(List.of("n0"), 1, 10, false, new FaultAndRequestSchedule(List.of(outage), List.of()));
+
+        var smallest = Shrinker.shrink(
+                script,
+                tried -> tried.faults().stream().anyMatch(fault -> Faults.outageSeconds(fault) > 25),
+                runs(100));
+
+        assertThat(smallest.faults()).map(Faults::outageSeconds).containsExactly(30.0);
     }
 }

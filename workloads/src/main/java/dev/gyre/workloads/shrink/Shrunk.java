@@ -3,8 +3,11 @@ package dev.gyre.workloads.shrink;
 import dev.gyre.core.harness.ShrinkBudget;
 import dev.gyre.core.search.Shrinker;
 import dev.gyre.workloads.shrink.ScriptRunner.Outcome;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A failing run of a workload, and its smallest version.
@@ -19,26 +22,68 @@ public record Shrunk(Outcome before, Outcome after, FailedRun smallest, int runs
     /** The maximum number of attempts on the command line. Most runs need 100 to 500, of 5 to 100 ms each. */
     public static final int RUNS_MAX = 2_000;
 
+    /** The number of requests in the first prefix that is tried of a large run. It takes a fraction of a second. */
+    private static final int FIRST_PREFIX = 1_000;
+
+    /** Each prefix is this much shorter than the next and than the run, so together they cost a third of the run. */
+    private static final int PREFIX_GROWTH = 4;
+
     /**
-     * Shrinks a run.
+     * Shrinks a run. Every attempt is taken from the budget, except that an earlier result is always checked.
      *
-     * @param from the script to start from, or empty for the run that the seed determines
+     * @param before the outcome of the run
      * @param earlier the result of an earlier shrinking, from which this one continues if it still fails in the same way
-     * @return the result, or empty if the run does not fail or its failure cannot be reproduced from its script
+     * @return the result, or empty if the run does not fail or no script has reproduced its failure within the budget
      */
     public static Optional<Shrunk> of(
-            ScriptRunner subject, Optional<Script> from, Optional<Script> earlier, ShrinkBudget budget) {
-        var before = subject.run(from);
-        var signature = FailureSignature.of(before.results());
-        Predicate<Script> reproduces = script ->
-                FailureSignature.of(subject.run(Optional.of(script)).results()).equals(signature);
-        if (signature.isEmpty() || !reproduces.test(before.script())) {
+            ScriptRunner subject, Outcome before, Optional<Script> earlier, ShrinkBudget budget) {
+        var attempts = new Attempts(subject, FailureSignature.of(before.results()));
+        if (attempts.signature.isEmpty()) {
             return Optional.empty();
         }
-        var smallest = Shrinker.shrink(earlier.filter(reproduces).orElse(before.script()), reproduces, budget);
-        var after = subject.run(Optional.of(smallest));
-        var failed = new FailedRun(subject, Optional.of(smallest), after.run(), after.results());
-        return Optional.of(new Shrunk(before, after, failed, budget.runs(), !budget.isSpent()));
+        for (var start : startingPoints(before.script(), earlier)) {
+            boolean isEarlier = earlier.filter(start::equals).isPresent();
+            if ((isEarlier || budget.takeRun(before.script()::describeSize)) && attempts.reproduces(start)) {
+                var smallest = Shrinker.shrink(start, attempts::reproduces, budget);
+                var after = Objects.requireNonNull(attempts.lastFailure);
+                var failed = new FailedRun(subject, Optional.of(smallest), after.run(), after.results());
+                return Optional.of(new Shrunk(before, after, failed, budget.runs(), !budget.isSpent()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the scripts from which shrinking may start, cheapest first. A large run has often failed early. */
+    private static List<Script> startingPoints(Script whole, Optional<Script> earlier) {
+        var scripts = new ArrayList<>(earlier.stream().toList());
+        var requests = whole.schedule().requests();
+        for (int count = FIRST_PREFIX; count <= requests.size() / PREFIX_GROWTH; count *= PREFIX_GROWTH) {
+            scripts.add(whole.until(requests.get(count).atNanos()));
+        }
+        scripts.add(whole);
+        return scripts;
+    }
+
+    /** Runs scripts, and keeps the latest failure, which is that of the shrinker's smallest script. */
+    private static final class Attempts {
+        final ScriptRunner subject;
+        final Optional<FailureSignature> signature;
+
+        @Nullable Outcome lastFailure;
+
+        Attempts(ScriptRunner subject, Optional<FailureSignature> signature) {
+            this.subject = subject;
+            this.signature = signature;
+        }
+
+        boolean reproduces(Script script) {
+            var outcome = subject.run(Optional.of(script));
+            boolean isSame = FailureSignature.of(outcome.results()).equals(signature);
+            if (isSame) {
+                lastFailure = outcome;
+            }
+            return isSame;
+        }
     }
 
     /** Describes how much smaller the run has become. */

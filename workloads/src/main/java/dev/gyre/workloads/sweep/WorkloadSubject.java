@@ -99,7 +99,7 @@ public final class WorkloadSubject implements Subject<Outcome> {
         long seed = failed.number();
         var runner = runner(seed);
         var command = replayCommand.map(it -> it.apply(seed));
-        var shrunk = budget.flatMap(it -> Shrunk.of(runner, Optional.empty(), Optional.empty(), it));
+        var shrunk = budget.flatMap(it -> Shrunk.of(runner, failed.trial(), Optional.empty(), it));
         var outcome = shrunk.map(Shrunk::after).orElse(failed.trial());
         var verdict = String.join(
                 "\n",
