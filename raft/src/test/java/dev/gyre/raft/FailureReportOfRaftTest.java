@@ -26,7 +26,9 @@ class FailureReportOfRaftTest {
 
         @Override
         public void step(Event<Add, RaftEvent<Add>> event, Network<Add> network) {
-            if (event instanceof Event.Received) {
+            if (event instanceof Event.Received(var message)) {
+                var unused = embedded.submit(message.payload());
+            } else if (event instanceof Event.Signal(RaftEvent.Committed<Add> committed)) {
                 throw new IllegalStateException("at index " + embedded.status().appliedIndex());
             }
         }
@@ -40,10 +42,11 @@ class FailureReportOfRaftTest {
 
         assertThatThrownBy(() -> simulation.sweep(
                         1, 1, run -> run.after(wait, () -> run.client().call("n0", new Add(1), wait))))
-                .hasMessageContaining("raft.role: CANDIDATE → LEADER");
+                .hasMessageContaining("raft.role: CANDIDATE → LEADER")
+                .hasMessageContaining("RaftService.submit  at FailureReportOfRaftTest.java:");
         assertThat(folder.resolve("seed-1.html"))
                 .content()
                 .contains("\"raft.term\"", "\"raft.commitIndex\"")
-                .doesNotContain("\"embedded.");
+                .doesNotContain("\"embedded.", "raft_", "raft.log-", "internal timer", "sync of", "INFO");
     }
 }

@@ -22,6 +22,14 @@ record Change(
         return open < 0 ? path : path.substring(0, open + 1) + path.substring(path.lastIndexOf(']'));
     }
 
+    /** Returns whether this concerns an entry of a collection that is shown, under a key that stays its own. */
+    boolean isOfEntry() {
+        return path.contains("[")
+                && !path.contains("[last]")
+                && !Snapshot.NOT_SHOWN.equals(before)
+                && !Snapshot.NOT_SHOWN.equals(after);
+    }
+
     /** Returns whether this is the size of a collection, whose entries have changes of their own. */
     boolean isSize() {
         return Objects.requireNonNullElse(after, String.valueOf(before)).startsWith(Snapshot.SIZE);

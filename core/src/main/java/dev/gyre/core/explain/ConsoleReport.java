@@ -1,6 +1,7 @@
 package dev.gyre.core.explain;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -10,7 +11,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Writes the steps that matter most, as many as fit on one screen between a verdict and a replay command. */
+/**
+ * Writes the steps that matter most, as many as fit on one screen between a verdict and a replay command. Each gets two
+ * lines at first. The room that is left goes to the details of the most important ones.
+ */
 public final class ConsoleReport {
     static final int LINES_MAX = 30;
     private static final int WIDTH = 120;
@@ -35,10 +39,18 @@ public final class ConsoleReport {
         var blocks = new TreeMap<Integer, List<String>>();
         int room = LINES_MAX;
         for (var pick : explanation.picks) {
-            var block = report.block(pick);
+            var block = pick.step().equals(report.failure) ? report.block(pick) : report.brief(pick);
             if (block.size() <= room) {
                 blocks.put(pick.step().number, block);
                 room -= block.size();
+            }
+        }
+        for (var pick : explanation.picks) {
+            var brief = blocks.get(pick.step().number);
+            var block = report.block(pick);
+            if (brief != null && block.size() - brief.size() <= room) {
+                blocks.put(pick.step().number, block);
+                room -= block.size() - brief.size();
             }
         }
         return Stream.concat(
@@ -46,6 +58,37 @@ public final class ConsoleReport {
                         explanation.stop.or(explanation.noReturn::describe).stream())
                 .map(line -> CONTROL.matcher(line).replaceAll(" "))
                 .toList();
+    }
+
+    /** Describes a step in at most two lines: its event, and its changes with its most telling effect. */
+    private List<String> brief(Ranking.Pick pick) {
+        var step = pick.step();
+        var block = block(pick);
+        if (block.size() <= 2) {
+            return block;
+        }
+        var group = Collections.max(effects(step), Comparator.comparingInt(each -> priority(each.getFirst())));
+        var effect = group.getFirst();
+        var essential = new ArrayList<>(explanation.changes(step));
+        essential.retainAll(explanation.habits.essential(step));
+        if (step.kind == Step.Kind.START || essential.isEmpty()) {
+            return List.of(
+                    block.getFirst(),
+                    step.kind == Step.Kind.RAFT && effect.stack().isEmpty() ? block.get(1) : describe(group));
+        }
+        var action = switch (effect.kind()) {
+            case SEND -> "sends " + effect.text() + (group.stream().allMatch(this::isLost) ? " (lost)" : "");
+            case WRITE -> "writes";
+            case LOG -> "logs";
+            case SIGNAL, CALL, SYNC, TIMER, FAILURE -> effect.type();
+        };
+        return List.of(block.getFirst(), fitted(changed(step, essential), "; " + action + places(effect.stack())));
+    }
+
+    private boolean isLost(Effect effect) {
+        return effect.message() != null
+                && effect.message().loss != null
+                && effect.message().isMissingAt(failure);
     }
 
     private List<String> block(Ranking.Pick pick) {
@@ -56,13 +99,18 @@ public final class ConsoleReport {
         lines.add(fitted(heading, pick.why().isEmpty() ? "" : "  (" + pick.why() + ")"));
         var changes = explanation.changes(step);
         if (!changes.isEmpty() && step.kind != Step.Kind.START) {
-            var all = changes.stream()
-                    .map(change -> Text.abridged(change.describe(), changes.size() == 1 ? WIDTH : WIDTH / 2))
-                    .collect(Collectors.joining("; "));
-            lines.add(fitted(INDENT + (step.kind == Step.Kind.RESTART ? "forgets: " : "") + all, ""));
+            lines.add(fitted(changed(step, changes), ""));
         }
         effects(step).forEach(group -> lines.add(describe(group)));
         return lines;
+    }
+
+    private static String changed(Step step, List<Change> changes) {
+        return INDENT
+                + (step.kind == Step.Kind.RESTART ? "forgets: " : "")
+                + changes.stream()
+                        .map(change -> Text.abridged(change.describe(), changes.size() == 1 ? WIDTH : WIDTH / 2))
+                        .collect(Collectors.joining("; "));
     }
 
     private String mark(Step step) {
@@ -105,7 +153,7 @@ public final class ConsoleReport {
         return switch (effect.kind()) {
             case FAILURE -> 5;
             case SEND -> effect.message() != null && effect.message().isToClient() ? 4 : 3;
-            case WRITE -> 2;
+            case WRITE, CALL -> 2;
             case LOG, SIGNAL -> 1;
             case SYNC, TIMER -> 0;
         };

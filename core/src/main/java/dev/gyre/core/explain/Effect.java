@@ -21,6 +21,8 @@ record Effect(
         SYNC,
         TIMER,
         SIGNAL,
+        /** A call of an embedded Raft group. */
+        CALL,
         LOG,
         FAILURE
     }
@@ -28,7 +30,7 @@ record Effect(
     /** Describes the effect without its values. */
     String type() {
         return switch (kind) {
-            case SEND -> text;
+            case SEND, CALL -> text;
             case SIGNAL -> text.split("\\(", 2)[0];
             case WRITE, SYNC, TIMER, LOG, FAILURE -> kind.name();
         };

@@ -8,9 +8,11 @@ import dev.gyre.core.loop.LoopObserver;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * only the messages are known, and its steps are inferred from them.
  */
 public final class NodeRecorder implements LoopObserver, Inspector {
-    static final String INTERNAL_TIMER = "internal timer";
+    private static final String RAFT = "Raft";
+
+    /** Matches the log lines of Raft that are kept. The others repeat what its fields show. */
+    private static final Pattern WARNING = Pattern.compile("\\b(WARN|ERROR)\\b");
 
     /** Bounds the record of a step that loops. */
     private static final int EFFECTS_MAX = 200;
@@ -34,17 +39,22 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     private final String id;
     private final Map<String, Object> roots = new LinkedHashMap<>();
     private final Map<String, Supplier<Map<String, Object>>> summaries = new LinkedHashMap<>();
+
+    /** The latest summary of each group. It outlasts a restart until the group has read its log. */
+    private final Map<String, Map<String, Object>> groups = new LinkedHashMap<>();
+
     private final IdentityHashMap<Timer, TimerOrigin> timers = new IdentityHashMap<>();
     private final UnsyncedWrites unsynced = new UnsyncedWrites();
     private Snapshot state = new Snapshot(roots, 0);
     private @Nullable Step last;
     private boolean isInStep;
     private boolean hasStarted;
+    private boolean hasKeptStep;
 
     /** The lines of the current step that last created or rethrew an error reply. */
     private List<SourceLine> thrownAt = List.of();
 
-    private record TimerOrigin(Step step, List<SourceLine> stack) {}
+    private record TimerOrigin(Step step, List<SourceLine> stack, boolean isOfRaft) {}
 
     NodeRecorder(Recorder run, String id) {
         this.run = run;
@@ -77,12 +87,35 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     private void readFields(Step step) {
         if (run.isKeeping()) {
             var all = new LinkedHashMap<>(roots);
-            summaries.forEach(
-                    (name, summary) -> summary.get().forEach((key, value) -> all.put(name + "." + key, value)));
+            summaries.forEach((name, summary) -> readGroup(step, name, summary.get()));
+            groups.keySet().retainAll(summaries.keySet());
+            groups.forEach((name, summary) -> summary.forEach((key, value) -> all.put(name + "." + key, value)));
             var next = run.snapshot(all);
+            step.isFirstKept = !hasKeptStep && !step.isStart();
+            hasKeptStep = true;
             step.changes = next.changesSince(state);
             state = next;
         }
+    }
+
+    /** Keeps the summary of a group, and names a step of Raft after the group that it concerns. */
+    private void readGroup(Step step, String name, Map<String, Object> summary) {
+        var known = groups.computeIfAbsent(name, absent -> new LinkedHashMap<>());
+        if (summary.isEmpty()) {
+            known.replace("role", "not running");
+            return;
+        }
+        if (step.kind == Step.Kind.RAFT
+                && step.label.equals(RAFT)
+                && (summaries.size() == 1 || !summary.equals(known))) {
+            step.label += " ("
+                    + String.valueOf(summary.get("role"))
+                            .toLowerCase(Locale.ROOT)
+                            .replace('_', '-') + " in term "
+                    + summary.get("term") + ", log up to " + summary.get("lastIndex") + ", committed up to "
+                    + summary.get("commitIndex") + ")";
+        }
+        known.putAll(summary);
     }
 
     /** Names the event of the current step, unless it has one. */
@@ -92,6 +125,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
             step.kind = kind;
             step.label = label;
             step.trigger = trigger;
+            step.isInternal = kind == Step.Kind.RAFT;
         }
         return step;
     }
@@ -131,6 +165,10 @@ public final class NodeRecorder implements LoopObserver, Inspector {
 
     /** Records that the node handles a message. */
     public void received(Transmission message) {
+        if (message.isOfRaft) {
+            event(Step.Kind.RAFT, RAFT, message.sender);
+            return;
+        }
         var step = event(Step.Kind.MESSAGE, message.type, message.sender);
         step.received = message;
         if (run.isKeeping()) {
@@ -144,6 +182,9 @@ public final class NodeRecorder implements LoopObserver, Inspector {
         }
         if (run.isKeeping()) {
             message.sender = last;
+            message.isOfRaft = message.type.startsWith("raft_") && !message.isToClient() && foldIntoRaft();
+        }
+        if (run.isKeeping() && !message.isOfRaft) {
             boolean isThrown = message.type.equals("error") && !thrownAt.isEmpty();
             add(new Effect(Effect.Kind.SEND, message.type, isThrown ? thrownAt : callers(), message));
         }
@@ -158,16 +199,28 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     @Override
     public void timerSet(Timer timer, long delayNanos) {
         if (run.isKeeping() && last != null) {
-            var stack = addIfByUser(Effect.Kind.TIMER, "sets a timer of " + Text.duration(delayNanos));
-            timers.put(timer, new TimerOrigin(last, stack));
+            boolean isOfRaft = foldIntoRaft();
+            var stack = isOfRaft
+                    ? List.<SourceLine>of()
+                    : addIfByUser(Effect.Kind.TIMER, "sets a timer of " + Text.duration(delayNanos));
+            timers.put(timer, new TimerOrigin(last, stack, isOfRaft));
         }
     }
 
     @Override
     public void timerFired(Timer timer) {
         var origin = timers.get(timer);
+        if (origin != null && origin.isOfRaft) {
+            event(Step.Kind.RAFT, RAFT, origin.step);
+            return;
+        }
         var step = event(Step.Kind.TIMER, UNNAMED_TIMER, origin == null ? null : origin.step);
         step.timerSetAt = origin == null ? List.of() : origin.stack;
+    }
+
+    @Override
+    public void guarding() {
+        foldIntoRaft();
     }
 
     @Override
@@ -181,7 +234,16 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     @Override
     public void signalled(Object signal) {
         if (isInternal(signal.getClass())) {
-            nameTimer(INTERNAL_TIMER);
+            boolean isOfRaft = RaftCall.isRaft(signal.getClass());
+            if (last != null
+                    && nameTimer(
+                            isOfRaft
+                                    ? RAFT
+                                    : "timer of "
+                                            + signal.getClass().getNestHost().getSimpleName())) {
+                last.kind = isOfRaft ? Step.Kind.RAFT : Step.Kind.TIMER;
+                last.isInternal = true;
+            }
         } else if (hasRoom()) {
             var text = ValueText.of(signal, SIGNAL_MAX);
             if (!nameTimer("timer " + text)) {
@@ -192,7 +254,7 @@ public final class NodeRecorder implements LoopObserver, Inspector {
 
     /** Returns whether a signal is one that a component of Gyre sends to itself, unlike a {@code RaftEvent}. */
     private static boolean isInternal(Class<?> signal) {
-        return Origin.of(signal) == Origin.GYRE && !signal.getPackageName().equals("dev.gyre.raft");
+        return Origin.of(signal) == Origin.GYRE && !signal.getPackageName().equals(RaftCall.PACKAGE);
     }
 
     private boolean nameTimer(String name) {
@@ -204,19 +266,24 @@ public final class NodeRecorder implements LoopObserver, Inspector {
     }
 
     void wrote(String file, String description) {
-        if (!addIfByUser(Effect.Kind.WRITE, description).isEmpty() && last != null) {
+        if (!foldIntoRaft() && !addIfByUser(Effect.Kind.WRITE, description).isEmpty() && last != null) {
             unsynced.add(file, last);
         }
     }
 
     /** Records the request of a sync, and returns the callback for its outcome. */
     Consumer<Outcome<?>> syncing(String file) {
-        addIfByUser(Effect.Kind.SYNC, "begins to sync " + file);
+        boolean isOfRaft = foldIntoRaft();
+        if (!isOfRaft) {
+            addIfByUser(Effect.Kind.SYNC, "begins to sync " + file);
+        }
         var requester = run.isKeeping() ? last : null;
         long mark = unsynced.mark();
         return outcome -> {
             boolean isDurable = outcome instanceof Outcome.Ok;
-            var step = event(Step.Kind.SYNC, "sync of " + file + (isDurable ? " completes" : " fails"), requester);
+            var step = isOfRaft
+                    ? event(Step.Kind.RAFT, isDurable ? RAFT : "a sync of Raft fails", requester)
+                    : event(Step.Kind.SYNC, "sync of " + file + (isDurable ? " completes" : " fails"), requester);
             step.hasFailedToSync |= !isDurable;
             if (isDurable) {
                 unsynced.settle(file, mark);
@@ -226,7 +293,9 @@ public final class NodeRecorder implements LoopObserver, Inspector {
 
     /** Records a line of the node's log. */
     public void logged(String line) {
-        add(new Effect(Effect.Kind.LOG, line, List.of(), null));
+        if (!foldIntoRaft() || WARNING.matcher(line).find()) {
+            add(new Effect(Effect.Kind.LOG, line, List.of(), null));
+        }
     }
 
     /** Records that the node's latest step threw an exception or broke an invariant. */
@@ -250,6 +319,20 @@ public final class NodeRecorder implements LoopObserver, Inspector {
             crash.unsynced = unsynced.drain();
             crash.label += crash.unsynced.isEmpty() ? "" : " with writes that are not synced";
         }
+    }
+
+    /** Returns whether Raft is taking the current action. If so, records the user's call that has led to it, once. */
+    private boolean foldIntoRaft() {
+        var step = last;
+        if (!isInStep || step == null || !run.isKeeping()) {
+            return false;
+        }
+        var call = RaftCall.current();
+        call.flatMap(RaftCall::entry)
+                .map(entry -> new Effect(Effect.Kind.CALL, "calls " + entry, callers(), null))
+                .filter(effect -> !step.isStart() && !step.effects.contains(effect))
+                .ifPresent(this::add);
+        return call.isPresent();
     }
 
     private List<SourceLine> addIfByUser(Effect.Kind kind, String text) {

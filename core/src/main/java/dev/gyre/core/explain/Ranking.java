@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,14 +21,17 @@ import java.util.stream.Stream;
  * something that did not happen: a message that never arrived, a write that was not synced, a field that a restart did
  * not restore. So each method below looks for one kind of clue, and gives weight to the steps that show it. The steps
  * with the most weight are picked, and each pick devalues the steps that behave like it. The weights only express an
- * order: symptoms, then direct evidence and faults, then context.
+ * order: the failure, then direct evidence and faults, then context. They fade with each later fault, because the early
+ * faults of a long run mostly serve to reproduce its timing.
  */
 final class Ranking {
-    private static final int PICKS_MAX = 16;
+    private static final int PICKS_MAX = 18;
     private static final int CHAIN_MAX = 8;
+    private static final int CAUSES_MAX = 16;
+    private static final int FEW_SYMPTOMS = 4;
     private static final int SILENT_TICKS_MIN = 8;
 
-    private static final double SYMPTOM = 200;
+    private static final double FAILURE = 1e9;
     private static final double EVIDENCE = 60;
     private static final double HINT = 40;
     private static final double CONTEXT = 25;
@@ -46,6 +50,12 @@ final class Ranking {
 
     private final Map<Step, Map<String, Double>> clues = new LinkedHashMap<>();
 
+    /** The weights that steps inherit from their consequences. */
+    private final Map<Step, Double> causes = new LinkedHashMap<>();
+
+    /** The pairs of steps that diverge. One says little without the other. */
+    private final Map<Step, Step> rivals = new LinkedHashMap<>();
+
     /** A step that matters, and the strongest reason why. The reason is empty if the step speaks for itself. */
     record Pick(Step step, String why) {}
 
@@ -63,7 +73,9 @@ final class Ranking {
         var ranking = new Ranking(all, symptoms, past, habits, mentions);
         ranking.weighSymptoms();
         ranking.weighCircumstances();
+        ranking.weighBranches();
         ranking.weighValues();
+        ranking.weighConflicts();
         ranking.weighMissingMessages();
         ranking.weighDisorder();
         ranking.weighCrashes();
@@ -75,6 +87,20 @@ final class Ranking {
 
     private void add(Step step, double weight, String why) {
         clues.computeIfAbsent(step, absent -> new LinkedHashMap<>()).merge(why, weight, Math::max);
+    }
+
+    /** Adds a clue, and passes some of its weight to the decisions that led to the step, such as an election. */
+    private void addWithCauses(Step step, double weight, String why) {
+        add(step, weight, why);
+        double share = 0.6 * weight;
+        var cause = step;
+        for (int i = 0; i < CAUSES_MAX && cause.kind != Step.Kind.TIMER && cause.trigger != null; i++) {
+            cause = cause.trigger;
+            if (!cause.isStart() && !habits.essential(cause).isEmpty()) {
+                causes.merge(cause, cause.has(Effect.Kind.WRITE) ? share : share / 2, Math::max);
+                share *= 0.85;
+            }
+        }
     }
 
     /** Returns a step and those that led directly to it, latest first. A periodic timer ends the chain. */
@@ -89,16 +115,24 @@ final class Ranking {
         return chain;
     }
 
+    /** The verdict already describes its operations, so only the last few outweigh the causes. */
     private void weighSymptoms() {
-        double weight = SYMPTOM;
+        double weight = symptoms.isExact() ? 2 * EVIDENCE : CONTEXT;
         for (var symptom : symptoms.steps().reversed()) {
-            add(symptom, symptom.equals(symptoms.failure()) ? 10 * SYMPTOM : weight, "");
-            double share = symptom.equals(symptoms.failure()) ? HINT : CONTEXT;
+            if (symptom.equals(symptoms.failure())) {
+                add(symptom, FAILURE, "");
+            } else if (symptoms.isDecided(symptom)) {
+                add(symptom, Math.max(weight, NEGLIGIBLE), "");
+                weight *= 0.7;
+            } else {
+                add(symptom, symptoms.steps().size() > FEW_SYMPTOMS ? NEGLIGIBLE : EVIDENCE, "");
+                continue;
+            }
+            double share = symptom.equals(symptoms.failure()) && symptoms.isExact() ? HINT : CONTEXT;
             for (var step : chain(symptom)) {
                 add(step, habits.isRoutine(step) || step.isStart() || isQuietSync(step) ? share / 4 : share, "");
                 share *= 0.8;
             }
-            weight *= 0.8;
         }
     }
 
@@ -111,16 +145,16 @@ final class Ranking {
     /** Weighs faults, operations and unusual steps. In a shrunk run, all faults and operations are necessary. */
     private void weighCircumstances() {
         double fault = EVIDENCE;
-        double operation = HINT;
-        double mentioned = EVIDENCE;
+        double operation = 0.8 * HINT;
+        double mentioned = HINT;
         double recency = 1;
         for (var step : steps.reversed()) {
             if (step.kind == Step.Kind.FAULT) {
                 add(step, fault, "");
-                fault *= 0.85;
+                fault *= 0.8;
             } else if (step.involvesClient()) {
                 add(step, habits.makesProgress(step) ? operation : operation / 2, "");
-                operation *= 0.85;
+                operation *= habits.makesProgress(step) ? 0.8 : 0.97;
                 if (step.received != null && step.received.isFromClient() && mentions.areIn(step.received)) {
                     add(step, mentioned, "");
                     mentioned *= 0.8;
@@ -129,6 +163,48 @@ final class Ranking {
                 add(step, CONTEXT * recency * (habits.rarity(step) / 2 + 1.5 * habits.upheaval(step)), "");
                 recency = Math.max(0.5, recency * 0.99);
             }
+        }
+    }
+
+    /** Weighs the last step that took each branch of the code, the more the rarer the branch is. */
+    private void weighBranches() {
+        var takers = new LinkedHashMap<String, List<Step>>();
+        for (var step : steps) {
+            if (!step.isStart()) {
+                habits.traits(step)
+                        .forEach(trait -> takers.computeIfAbsent(trait, absent -> new ArrayList<>())
+                                .add(step));
+            }
+        }
+        for (var all : takers.values()) {
+            var step = all.getLast();
+            if (habits.isRoutine(step) || (step.received != null && step.received.isFromClient())) {
+                continue;
+            }
+            // Ordinary requests run the best tested code, unlike timeouts and recovery.
+            boolean isForClient = step.kind != Step.Kind.TIMER
+                    && step.kind != Step.Kind.RAFT
+                    && chain(step).stream().anyMatch(Step::involvesClient);
+            double weight = (isForClient ? HINT : EVIDENCE) / Math.pow(all.size(), 0.25);
+            double share = habits.essential(step).isEmpty() ? 0.5 : step.has(Effect.Kind.WRITE) ? 1 : 0.8;
+            add(step, weight * share * (past.get(step.number) ? 1 : 0.5), "");
+        }
+    }
+
+    /** Weighs the latest contradictions in each field. */
+    private void weighConflicts() {
+        var seen = new TreeMap<String, Integer>();
+        for (var fork : Conflicts.forks(steps, habits).reversed()) {
+            double weight = EVIDENCE / seen.merge(fork.change().field(), 1, (count, one) -> count + 2);
+            addWithCauses(fork.later(), weight, "diverges from #" + fork.earlier().number);
+            addWithCauses(fork.earlier(), weight, "diverges from #" + fork.later().number);
+            rivals.putIfAbsent(fork.earlier(), fork.later());
+            rivals.putIfAbsent(fork.later(), fork.earlier());
+        }
+        seen.clear();
+        for (var reversal : Conflicts.reversals(steps, habits, symptoms).reversed()) {
+            double weight = EVIDENCE / seen.merge(reversal.change().field(), 1, (count, one) -> count + 2);
+            addWithCauses(reversal.later(), weight, "undoes #" + reversal.earlier().number);
         }
     }
 
@@ -141,12 +217,12 @@ final class Ranking {
             if (reader == null || step.number >= reader.number) {
                 continue;
             }
-            for (var change : habits.notable(step)) {
+            for (var change : habits.essential(step)) {
                 if (seen.add(step.node + " " + change.path()) && !step.isStart()) {
                     double match = mentions.match(change);
                     if (match == 1) {
-                        add(step, weight, "last change of " + change.path());
-                        weight *= 0.8;
+                        addWithCauses(step, weight, "last change of " + change.path());
+                        weight *= 0.6;
                     } else if (match > 0) {
                         add(step, EVIDENCE * match * habits.rarity(step, change), "");
                     }
@@ -174,13 +250,14 @@ final class Ranking {
                     continue;
                 }
                 boolean isOfSymptom =
-                        step.kind != Step.Kind.TIMER && chain(step).stream().anyMatch(symptoms.steps()::contains);
+                        step.kind != Step.Kind.TIMER && chain(step).stream().anyMatch(symptoms::isDecided);
                 boolean isSuperseded = message.sentNanos < heardUpTo.getOrDefault(message.src + " " + message.dest, 0L);
                 if ((isOfSymptom || !isSuperseded)
                         && seen.add(String.join(" ", message.src, message.dest, message.type, "" + isOfSymptom))) {
                     add(
                             step,
-                            isOfSymptom ? EVIDENCE : habits.isRoutine(step) ? CONTEXT / 2 : CONTEXT,
+                            (isOfSymptom ? HINT : habits.isRoutine(step) ? CONTEXT / 2 : CONTEXT)
+                                    * (message.loss == null && !isOfSymptom ? 0.5 : 1),
                             message.dest + " had not received this " + message.type + " by #" + reader.number);
                 }
             }
@@ -222,7 +299,9 @@ final class Ranking {
                 }
             }
         }
-        byType.values().forEach(found -> found.forEach(pick -> add(pick.step, HINT / found.size(), pick.why)));
+        byType.values()
+                .forEach(found -> found.forEach(pick -> add(
+                        pick.step, (habits.essential(pick.step).isEmpty() ? CONTEXT : HINT) / found.size(), pick.why)));
     }
 
     private static long sentNanos(Step delivery) {
@@ -232,6 +311,7 @@ final class Ranking {
     /** Weighs restarts, the steps whose changes they undid, and the messages that were sent ahead of a lost write. */
     private void weighCrashes() {
         var writers = new LinkedHashMap<String, Step>();
+        var lastStores = new TreeMap<String, Step>();
         var stored = storedFields();
         for (var step : steps) {
             if (step.hasFailedToSync) {
@@ -239,11 +319,15 @@ final class Ranking {
             }
             for (var writer : step.unsynced) {
                 add(writer, writer.sent().isEmpty() ? CONTEXT : 1.5 * EVIDENCE, "not synced before #" + step.number);
-                add(step, HINT, "");
+                add(step, CONTEXT, "");
             }
+            step.unsynced.stream()
+                    .filter(writer -> !writer.isStart())
+                    .findFirst()
+                    .ifPresent(writer -> weighLeaks(writer, step));
             if (step.kind == Step.Kind.RESTART && past.get(step.number)) {
                 add(step, step.changes.isEmpty() ? CONTEXT : EVIDENCE, "");
-                var forgotten = habits.notable(step);
+                var forgotten = habits.essential(step);
                 var acknowledgers = forgotten.stream()
                         .filter(change -> stored.contains(change.field()))
                         .flatMap(change -> Stream.ofNullable(writers.get(step.node + " " + change.path())))
@@ -254,18 +338,38 @@ final class Ranking {
                 // Next to such a loss, the fields that are never stored would only distract.
                 for (var change : acknowledgers.isEmpty() ? forgotten : List.<Change>of()) {
                     var writer = writers.get(step.node + " " + change.path());
-                    if (writer != null && !writer.isStart()) {
+                    // Raft applies its entries again.
+                    if (writer != null && !writer.isStart() && writer.kind != Step.Kind.RAFT) {
+                        double rarity = habits.rarity(writer, change) * habits.rarity(writer);
+                        boolean isPartlyStored = writer.has(Effect.Kind.WRITE) && !change.isOfEntry();
                         add(
                                 writer,
-                                HINT
-                                        * Math.max(
-                                                mentions.match(change),
-                                                habits.rarity(writer, change) * habits.rarity(writer)),
+                                HINT * Math.max(isPartlyStored || mentions.match(change) > 0 ? 0.9 : 0, rarity),
                                 "forgotten in #" + step.number);
                     }
                 }
+                Optional.ofNullable(lastStores.remove(step.node))
+                        .ifPresent(store -> causes.merge(store, CONTEXT, Math::max));
+            }
+            if (!step.isStart() && (step.has(Effect.Kind.WRITE) || step.has(Effect.Kind.CALL))) {
+                lastStores.put(step.node, step);
             }
             step.changes.forEach(change -> writers.put(step.node + " " + change.path(), step));
+        }
+    }
+
+    /** Weighs the messages that may have revealed a write before a crash lost it. */
+    private void weighLeaks(Step writer, Step crash) {
+        int first = steps.getFirst().number;
+        double weight = HINT;
+        for (var step : steps.subList(Math.max(0, writer.number + 1 - first), crash.number - first)) {
+            if (step.node.equals(crash.node) && !step.sent().isEmpty() && !habits.isRoutine(step)) {
+                add(
+                        step,
+                        step.sent().stream().anyMatch(mentions::areIn) ? 1.5 * weight : weight,
+                        "sends before #" + writer.number + " is synced");
+                weight *= 0.85;
+            }
         }
     }
 
@@ -302,7 +406,7 @@ final class Ranking {
             for (var change : step.isStart() ? List.<Change>of() : step.changes) {
                 var before = INTEGER.matcher(String.valueOf(change.before()));
                 var after = INTEGER.matcher(String.valueOf(change.after()));
-                if (!before.matches() || !after.matches()) {
+                if (!before.matches() || !after.matches() || step.isOfRaft(change)) {
                     continue;
                 }
                 if (Long.parseLong(after.group(1)) > Long.parseLong(before.group(1))) {
@@ -316,7 +420,7 @@ final class Ranking {
         }
         decreases.forEach((field, where) -> {
             if (increases.getOrDefault(field, 0) >= 4 * where.size()) {
-                where.forEach(step -> add(step, HINT, field + " decreases"));
+                where.forEach(step -> add(step, HINT / where.size(), field + " decreases"));
             }
         });
     }
@@ -330,6 +434,11 @@ final class Ranking {
                         .add(step);
             }
         }
+        long healedNanos = steps.stream()
+                .filter(step -> step.kind == Step.Kind.FAULT)
+                .mapToLong(fault -> fault.untilNanos)
+                .max()
+                .orElse(0);
         for (var all : ticks.values()) {
             int silent = (int) all.reversed().stream()
                     .takeWhile(tick -> tick.sent().isEmpty())
@@ -337,6 +446,11 @@ final class Ranking {
             if (silent >= SILENT_TICKS_MIN && silent < all.size()) {
                 add(all.get(all.size() - silent - 1), HINT, "");
                 add(all.get(all.size() - silent), HINT, "from here on, this timer sends nothing");
+                all.subList(all.size() - silent, all.size()).stream()
+                        .filter(tick -> tick.atNanos > healedNanos)
+                        .limit(1)
+                        .filter(tick -> !tick.equals(all.get(all.size() - silent)))
+                        .forEach(tick -> add(tick, HINT, "still sends nothing after the faults"));
             }
         }
     }
@@ -363,7 +477,11 @@ final class Ranking {
 
     private List<Pick> pick() {
         var weights = new LinkedHashMap<Step, Double>();
-        clues.forEach((step, all) -> weights.put(step, all.values().stream().reduce(0.0, Double::sum)));
+        int laterFaults = 0;
+        for (var step : steps.reversed()) {
+            weights.put(step, weight(step) * Math.max(0.3, Math.pow(0.85, Math.max(0, laterFaults - 2))));
+            laterFaults += step.kind == Step.Kind.FAULT ? 1 : 0;
+        }
         var picks = new ArrayList<Pick>();
         while (picks.size() < PICKS_MAX) {
             weights.values().removeIf(weight -> weight < NEGLIGIBLE);
@@ -374,13 +492,33 @@ final class Ranking {
                     .getKey();
             weights.remove(best);
             picks.add(new Pick(best, strongestReason(best)));
-            weights.replaceAll((step, weight) -> habits.of(step).equals(habits.of(best)) ? weight * 0.65 : weight);
+            weights.replaceAll((step, weight) -> weight * discount(step, best));
         }
         return picks;
     }
 
+    /** Sums the clues of a step. Each counts less than the one before, because they often have one reason. */
+    private double weight(Step step) {
+        return clues.getOrDefault(step, Collections.emptyMap()).values().stream()
+                        .sorted()
+                        .reduce(0.0, (weaker, clue) -> clue + 0.6 * weaker)
+                + causes.getOrDefault(step, 0.0);
+    }
+
+    /** Returns the factor for the weight of a step when another one has been picked. */
+    private double discount(Step step, Step picked) {
+        if (step.equals(rivals.get(picked))) {
+            return 1.5;
+        }
+        if (step.kind == Step.Kind.FAULT
+                || !habits.of(step).event().equals(habits.of(picked).event())) {
+            return 1;
+        }
+        return habits.of(step).equals(habits.of(picked)) ? 0.65 : step.kind == Step.Kind.RAFT ? 1 : 0.85;
+    }
+
     private String strongestReason(Step step) {
-        return Objects.requireNonNull(clues.get(step)).entrySet().stream()
+        return clues.getOrDefault(step, Collections.emptyMap()).entrySet().stream()
                 .filter(clue -> !clue.getKey().isEmpty() && clue.getValue() >= NEGLIGIBLE)
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey)

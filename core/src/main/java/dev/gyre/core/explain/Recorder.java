@@ -124,7 +124,7 @@ public final class Recorder {
         if (!message.isFromClient()) {
             node(src).sent(message);
         }
-        if (isKeeping()) {
+        if (isKeeping() && !message.isOfRaft) {
             messages.add(message);
         }
         return message;

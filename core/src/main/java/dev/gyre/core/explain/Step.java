@@ -13,6 +13,8 @@ final class Step {
         MESSAGE,
         TIMER,
         SYNC,
+        /** A message, timer or sync of an embedded Raft group. */
+        RAFT,
         /** Any other activity of a node, such as the completion of background work. */
         TASK,
         CRASH,
@@ -46,6 +48,12 @@ final class Step {
 
     boolean hasFailedToSync;
 
+    /** Whether the node's earlier steps were not kept, so that the changes are its whole state. */
+    boolean isFirstKept;
+
+    /** Whether the event is one that a component of Gyre handles, rather than the user's code. */
+    boolean isInternal;
+
     /** The time at which a fault ended. */
     long untilNanos = Long.MAX_VALUE;
 
@@ -68,6 +76,12 @@ final class Step {
 
     boolean has(Effect.Kind wanted) {
         return effects.stream().anyMatch(effect -> effect.kind() == wanted);
+    }
+
+    /** Returns whether one of this step's changes belongs to the summary of an embedded Raft group. */
+    boolean isOfRaft(Change change) {
+        return kind == Kind.RAFT
+                && (change.path().startsWith("raft.") || change.path().startsWith("raft("));
     }
 
     boolean isStart() {

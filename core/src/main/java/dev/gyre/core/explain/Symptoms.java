@@ -59,6 +59,14 @@ record Symptoms(List<Step> steps, List<Transmission> messages, boolean isExact) 
         return new Symptoms(steps.isEmpty() ? List.of(run.steps.getLast()) : List.copyOf(steps), messages, isExact);
     }
 
+    /** Returns whether a step received or answered a request whose client has learned the outcome. */
+    boolean isDecided(Step step) {
+        return messages.stream()
+                .filter(reply -> reply.isToClient() && !reply.isIndefinite)
+                .anyMatch(
+                        reply -> step.equals(reply.sender) || (step.received != null && reply.answers(step.received)));
+    }
+
     Step failure() {
         return steps.getLast();
     }

@@ -1,6 +1,7 @@
 package dev.gyre.core.explain;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.codec.Json;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,9 @@ public final class Transmission {
 
     final long inReplyTo;
 
+    /** Whether this is an error that leaves the outcome of its request unknown. */
+    final boolean isIndefinite;
+
     /** The keys of the store that the body mentions. */
     final List<String> keys;
 
@@ -36,6 +40,9 @@ public final class Transmission {
 
     @Nullable String loss;
 
+    /** Whether an embedded Raft group has sent the message to a peer. It then only links two steps. */
+    boolean isOfRaft;
+
     /** Creates a message whose sender is unknown. {@link Recorder#sent} creates the others. */
     public Transmission(long sentNanos, String src, String dest, JsonNode json) {
         this.sentNanos = sentNanos;
@@ -44,6 +51,8 @@ public final class Transmission {
         this.type = Text.abridged(json.path("type").asText(), SUMMARY_MAX);
         this.id = json.path("msg_id").asLong(-1);
         this.inReplyTo = json.path("in_reply_to").asLong(-1);
+        int code = type.equals("error") ? json.path("code").asInt(-1) : -1;
+        this.isIndefinite = code >= 0 && !new ErrorCode(code).definite();
         var fields = Json.MAPPER.createObjectNode();
         json.properties().forEach(field -> fields.set(field.getKey(), field.getValue()));
         fields.remove(HEADER);

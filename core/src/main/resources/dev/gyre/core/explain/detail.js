@@ -44,7 +44,7 @@ class Detail {
     const runsCode = step.kind !== 'fault' && step.kind !== 'crash';
     const changes = step.kind === 'start' ? [] : step.changes.slice(0, step.notable);
     const located = step.effects.filter(effect => effect.stack.length);
-    const opened = ['failure', 'send', 'write'].map(kind => located.find(effect => effect.kind === kind)).find(Boolean);
+    const opened = ['failure', 'send', 'write', 'call'].map(kind => located.find(effect => effect.kind === kind)).find(Boolean);
     const faults = this.run.faults.filter(fault => fault.number < step.number && step.at < fault.until);
     setChildren(byId('detail'),
       html('p', {class: 'muted'}, badges(this.run, step), `Step ${step.number} at ${seconds(step.at)}`),
@@ -79,7 +79,7 @@ class Detail {
         first !== step && ['. First delivered in ', this.link(first)],
       ];
     }
-    if (trigger) return [step.kind === 'timer' ? 'Set in ' : 'Requested in ', this.link(trigger)];
+    if (trigger) return [{timer: 'Set in ', raft: 'Follows from '}[step.kind] ?? 'Requested in ', this.link(trigger)];
     if (step.unsynced.length) return ['Written in', step.unsynced.map(each => [' ', this.link(this.run.step(each))])];
     if (step.kind !== 'fault' || step.until === step.at) return null;
     return step.until === Infinity ? 'Until the end of the run' : `Until ${seconds(step.until)}`;

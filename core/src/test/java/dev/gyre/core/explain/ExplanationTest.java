@@ -238,4 +238,81 @@ class ExplanationTest {
                 .map(Ranking.Pick::step)
                 .containsExactly(early);
     }
+
+    private static boolean shows(ScriptedRun run, Step step) {
+        return ConsoleReport.lines(run.explain()).stream()
+                .anyMatch(line -> line.startsWith("#" + step.number + " ", 2));
+    }
+
+    private static List<Step> referringTo(Step step, ScriptedRun run) {
+        return run.explain().picks.stream()
+                .filter(pick -> (pick.why() + " ").contains("#" + step.number + " "))
+                .map(Ranking.Pick::step)
+                .toList();
+    }
+
+    private static ScriptedRun replicated(int keys) {
+        var run = new ScriptedRun(3);
+        IntStream.range(0, keys).forEach(key -> run.deliver(run.write(key, "a"), store -> store.values.put(key, "a")));
+        return run;
+    }
+
+    @Test
+    void rareBranchIsShownAmongManyBlamedOperations() {
+        var run = replicated(30);
+        var rare = run.step("n1", store -> store.values.remove(20));
+        IntStream.range(0, 30).forEach(i -> run.read("n1", 99));
+
+        assertThat(top(4, run)).contains(rare);
+        assertThat(shows(run, rare)).isTrue();
+    }
+
+    @Test
+    void replicasThatDivergeAreShownButNotOneThatSkipsAValue() {
+        var run = replicated(30);
+        var one = run.step("n0", store -> store.values.put(5, "b"));
+        var other = run.step("n1", store -> store.values.put(5, "c"));
+        var skipped = run.step("n0", store -> store.values.put(6, "b"));
+        run.deliver(run.write(6, "c"), store -> store.values.put(6, "c"));
+        run.read("n1", 99);
+
+        assertThat(referringTo(one, run)).containsExactly(other);
+        assertThat(referringTo(other, run)).containsExactly(one);
+        assertThat(referringTo(skipped, run)).isEmpty();
+    }
+
+    @Test
+    void stepThatUndoesAStoredRequestIsShownWithTheDecisionBehindIt() {
+        var run = replicated(30);
+        var stored = run.deliver(run.write(40, "a"), store -> {
+            store.values.put(40, "a");
+            run.recorder.node("n1").wrote("log", "writes");
+        });
+        var decisions = IntStream.range(50, 90)
+                .mapToObj(key -> run.step("n2", store -> {
+                    store.values.put(key, "aborted");
+                    run.recorder.node("n2").wrote("log", "writes");
+                    run.send("n2", "n1", "abort", Map.of());
+                }))
+                .toList();
+        var undone = run.deliver(decisions.get(20).sent().getFirst(), store -> {
+            store.values.remove(40);
+            run.recorder.node("n1").wrote("log", "writes");
+        });
+        run.read("n1", 99);
+
+        assertThat(referringTo(stored, run)).containsExactly(undone);
+        assertThat(top(4, run)).contains(decisions.get(20));
+    }
+
+    @Test
+    void powerLossPointsToALaterStepThatRevealedTheLostWrite() {
+        var run = new ScriptedRun(3);
+        var writer = run.step("n1", store -> run.recorder.node("n1").wrote("log", "writes"));
+        var leak = run.step("n1", store -> run.send("n1", "n0", "news", Map.of()));
+        run.recorder.node("n1").crashed(true);
+        run.read("n2", 1);
+
+        assertThat(referringTo(writer, run)).containsExactly(leak);
+    }
 }
