@@ -377,7 +377,8 @@
                 dev.gyre.core.codec, dev.gyre.core.config, dev.gyre.core.disk, dev.gyre.core.explain,
                 dev.gyre.core.harness, dev.gyre.core.health, dev.gyre.core.host.realtime, dev.gyre.core.inspection,
                 dev.gyre.core.loop, dev.gyre.core.page, dev.gyre.core.types, dev.gyre.formats.mapping,
-                dev.gyre.raft.admin, dev.gyre.raft.engine, dev.gyre.stream.monitor,
+                dev.gyre.net.training, dev.gyre.raft.admin, dev.gyre.raft.catalogue,
+                dev.gyre.raft.engine, dev.gyre.stream.monitor,
                 dev.gyre.stream.node, dev.gyre.stream.routes, dev.gyre.stream.rows, dev.gyre.stream.state
               </excludePackageNames>
             </configuration>

@@ -1,0 +1,257 @@
+package dev.gyre.core.types;
+
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import java.lang.reflect.Array;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+/**
+ * A sum of the estimated sizes of values. The estimate depends only on the values, and so is the same in every process.
+ * Not thread-safe.
+ */
+public final class Footprint {
+    /** A {@code String} and the header of its array, or an empty collection. */
+    private static final int HOLDER_BYTES = 48;
+
+    /** The header of an object, or the place of an item in its collection. */
+    private static final int OBJECT_BYTES = 16;
+
+    /** A deeper value counts as mutable. This bounds the stack, and ends cycles. */
+    private static final int MAX_DEPTH = 64;
+
+    private enum Kind {
+        SCALAR,
+        FIXED_COLLECTION,
+        FINAL_FIELDS,
+        MUTABLE
+    }
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Structure(Kind kind, int primitives, Field[] references) {
+        Structure(Kind kind) {
+            this(kind, 0, new Field[0]);
+        }
+    }
+
+    private static final ClassValue<Structure> STRUCTURES = new ClassValue<>() {
+        @Override
+        protected Structure computeValue(Class<?> type) {
+            return structureOf(type);
+        }
+    };
+
+    private long dataBytes;
+    private long overheadBytes;
+    private long mutableValues;
+
+    private static Structure structureOf(Class<?> type) {
+        if (Immutability.isScalar(type)) {
+            return new Structure(Kind.SCALAR);
+        }
+        if ((Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type))) {
+            boolean isFixed = type.getName()
+                    .matches("(java\\.util\\.(ImmutableCollections\\$|Collections\\$(Empty|Singleton))"
+                            + "|kotlin\\.collections\\.Empty)(List|Set|Map)(1|12|N)?");
+            return new Structure(isFixed ? Kind.FIXED_COLLECTION : Kind.MUTABLE);
+        }
+        int primitives = 0;
+        List<Field> references = new ArrayList<>();
+        for (Class<?> owner = type; owner != Object.class && owner != Record.class; owner = owner.getSuperclass()) {
+            if (owner.isArray() || ClassUtil.isJDKClass(owner)) {
+                return new Structure(Kind.MUTABLE);
+            }
+            for (var field : owner.getDeclaredFields()) {
+                if (Modifier.isStatic(field.getModifiers())) {
+                    continue;
+                }
+                if (!Modifier.isFinal(field.getModifiers()) || !open(field)) {
+                    return new Structure(Kind.MUTABLE);
+                }
+                if (field.getType().isPrimitive()) {
+                    primitives++;
+                } else {
+                    references.add(field);
+                }
+            }
+        }
+        return new Structure(Kind.FINAL_FIELDS, primitives, references.toArray(new Field[0]));
+    }
+
+    /** Makes a member accessible. Jackson does it, because a user's module may be open to Jackson alone. */
+    public static boolean open(java.lang.reflect.Member member) {
+        try {
+            ClassUtil.checkAndFixAccess(member, true);
+            return true;
+        } catch (IllegalArgumentException closedModule) {
+            return false;
+        }
+    }
+
+    /** Returns whether nothing that is reachable from a value can change. */
+    public static boolean isImmutable(@Nullable Object value) {
+        return value == null || Immutability.is(value.getClass()) || new Footprint().addParts(value, 0);
+    }
+
+    /** Returns the estimated heap. */
+    public long heapBytes() {
+        return dataBytes + overheadBytes;
+    }
+
+    /** Returns the bytes of the texts and numbers alone, which is about the length of a snapshot. */
+    public long dataBytes() {
+        return dataBytes;
+    }
+
+    /** Returns whether {@link #addValue} has left out a value, because it may change. */
+    public boolean hasMutableValues() {
+        return mutableValues != 0;
+    }
+
+    /** Adds a value with all its parts if it is deeply immutable, and otherwise only counts it. */
+    public void addValue(@Nullable Object value) {
+        long data = dataBytes;
+        long overhead = overheadBytes;
+        if (!addParts(value, 0)) {
+            dataBytes = data;
+            overheadBytes = overhead;
+            mutableValues++;
+        }
+    }
+
+    private boolean addParts(@Nullable Object value, int depth) {
+        if (value == null) {
+            return true;
+        }
+        if (value instanceof String text) {
+            addText(text);
+            return true;
+        }
+        if (depth > MAX_DEPTH) {
+            return false;
+        }
+        if (value instanceof Optional<?> optional) {
+            addObject();
+            return addParts(optional.orElse(null), depth + 1);
+        }
+        var structure = STRUCTURES.get(value.getClass());
+        return switch (structure.kind) {
+            case SCALAR -> {
+                addLeaf(value);
+                yield true;
+            }
+            case FIXED_COLLECTION -> addItems(value, depth + 1);
+            case FINAL_FIELDS -> addFields(value, structure, depth + 1);
+            case MUTABLE -> false;
+        };
+    }
+
+    private boolean addItems(Object container, int depth) {
+        var items = container instanceof Map<?, ?> map ? map.values() : (Collection<?>) container;
+        addContainer(items.size());
+        return addAll(items, depth) && (!(container instanceof Map<?, ?> map) || addAll(map.keySet(), depth));
+    }
+
+    private boolean addAll(Collection<?> items, int depth) {
+        for (var item : items) {
+            if (!addParts(item, depth)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private boolean addFields(Object value, Structure structure, int depth) {
+        addObject();
+        addNumbers(structure.primitives);
+        for (var field : structure.references) {
+            try {
+                if (!addParts(field.get(value), depth)) {
+                    return false;
+                }
+            } catch (IllegalAccessException e) {
+                throw new IllegalStateException(field + " was made accessible", e);
+            }
+        }
+        return true;
+    }
+
+    /** Adds a value that has no parts, whether or not it may change. */
+    public void addLeaf(Object value) {
+        if (value instanceof String text) {
+            addText(text);
+        } else if (value instanceof Long || value instanceof Integer) {
+            addNumbers(1);
+        } else {
+            switch (value) {
+                case CharSequence text -> addText(text.toString());
+                case byte[] bytes -> addData(bytes.length);
+                case ByteBuffer bytes -> addData(bytes.remaining());
+                case BitSet bits -> addData(bits.length() / Byte.SIZE);
+                case BigInteger number -> addData(number.bitLength() / Byte.SIZE);
+                case BigDecimal number -> addLeaf(number.unscaledValue());
+                case java.net.URI uri -> addText(uri.toString());
+                case Object array when array.getClass().isArray() ->
+                    addData((long) Long.BYTES * Array.getLength(array));
+                default -> addNumbers(1);
+            }
+        }
+    }
+
+    /** One character outside Latin-1 doubles the heap of the whole string. */
+    private void addText(String text) {
+        addData(isLatin1(text) ? text.length() : 2L * text.length());
+    }
+
+    /** Returns whether each character of a text fits into a byte. */
+    public static boolean isLatin1(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xff) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void addData(long bytes) {
+        dataBytes += bytes;
+        overheadBytes += HOLDER_BYTES;
+    }
+
+    private void addNumbers(long count) {
+        dataBytes += count * Long.BYTES;
+        overheadBytes += count * Long.BYTES;
+    }
+
+    /** Adds an object without its fields, or the place of one item in a collection. */
+    public void addObject() {
+        overheadBytes += OBJECT_BYTES;
+    }
+
+    /** Adds a collection or a map without the content of its items. */
+    public void addContainer(long items) {
+        overheadBytes += HOLDER_BYTES + items * OBJECT_BYTES;
+    }
+
+    /** Adds another sum. */
+    public void add(Footprint other) {
+        dataBytes += other.dataBytes;
+        overheadBytes += other.overheadBytes;
+        mutableValues += other.mutableValues;
+    }
+
+    /** Changes the sign of this sum. */
+    public void negate() {
+        dataBytes = -dataBytes;
+        overheadBytes = -overheadBytes;
+        mutableValues = -mutableValues;
+    }
+}
