@@ -4,6 +4,7 @@ import dev.gyre.core.types.Footprint;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
+
 /** A snapshot in memory, with what was learned while it was written. It does not refer to the state. */
 public interface EncodedState {
     /** The {@link Summary#hashMethod} of a state that is stored as JSON. It is the only one of release 0.3.0. */

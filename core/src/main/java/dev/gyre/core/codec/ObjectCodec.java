@@ -1,7 +1,9 @@
 package dev.gyre.core.codec;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -12,7 +14,8 @@ import java.util.function.Supplier;
  */
 public interface ObjectCodec<S> {
     /**
-     * Encodes an object, after verifying that its state can be restored. It does not call the factory.
+     * Encodes an object as the JSON that all releases read, after verifying that its state can be restored. It does not
+     * call the factory.
      *
      * @throws IOException if the state cannot be written, cannot be read back, or comes back changed
      */
@@ -34,4 +37,33 @@ public interface ObjectCodec<S> {
      *     renamed, or the factory returns an object that is in use and cannot be replaced
      */
     S decode(byte[] snapshot);
+
+    /** Works like {@link #decode(byte[])}, and reads the stream to its end. Both accept either encoding. */
+    S decode(InputStream snapshot) throws IOException;
+
+    /**
+     * Writes the snapshot of an object, measures it and hashes it, in one pass. An object that has no binary encoding is
+     * written as by {@link #encode}.
+     *
+     * @throws IOException if the state cannot be restored; {@link EncodedState#verify} may still find that too
+     */
+    EncodedState encodeBinary(S object) throws IOException;
+
+    /** Returns the summary of {@link #encodeBinary} without keeping the bytes. */
+    EncodedState.Summary summarize(S object);
+
+    /**
+     * Begins a copy of an object that its later changes do not affect. This takes constant time for freezable maps, and copies
+     * the references in other collections.
+     *
+     * @return the rest of the work, for one call on any thread, which throws an {@code IllegalArgumentException} if the state
+     *     cannot be restored; or empty if the object cannot be copied safely and quickly
+     */
+    Optional<Supplier<S>> freeze(S object);
+
+    /** Returns {@link #sizeOf} if that takes bounded time, because all but a few values are in freezable maps. */
+    Optional<EncodedState.Size> trackedSize(S object);
+
+    /** Returns the size of an object. It visits all values outside freezable maps. */
+    EncodedState.Size sizeOf(S object);
 }

@@ -1,12 +1,13 @@
 package dev.gyre.core.collect;
 
-import java.util.Spliterator;
 import java.util.AbstractSet;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Spliterator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+
 /** The entries of a map, which are looked up by their keys. */
 final class EntrySet<K, V extends @Nullable Object> extends AbstractSet<Map.Entry<K, V>> {
     private final Map<K, V> map;

@@ -2,6 +2,7 @@ package dev.gyre.core.collect;
 
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A mutable map that can be frozen in constant time, for use instead of a {@code HashMap} in a large replicated state.
  *

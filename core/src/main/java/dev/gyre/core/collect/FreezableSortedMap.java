@@ -1,12 +1,13 @@
 package dev.gyre.core.collect;
 
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.Comparator;
-import java.util.NavigableMap;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A mutable sorted map that can be frozen in constant time, for use instead of a {@code TreeMap} in a large replicated state.
  *
@@ -24,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param <V> the type of the values
  * @since 0.4.0
  */
-public final class FreezableSortedMap<K, V extends @Nullable Object> extends VersionedMap<K, V> implements NavigableMap<K, V> {
+public final class FreezableSortedMap<K, V extends @Nullable Object> extends VersionedMap<K, V>
+        implements NavigableMap<K, V> {
     private final transient @Nullable Comparator<? super K> comparator;
 
     /** Creates an empty map in the natural order of its keys. */
@@ -203,5 +205,4 @@ public final class FreezableSortedMap<K, V extends @Nullable Object> extends Ver
     public Collection<V> values() {
         return all().values();
     }
-
 }

@@ -10,6 +10,7 @@ import java.util.Currency;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+
 /**
  * The order of the keys of a {@link FreezableMap}: by a hash that is the same in every process, and then by value. It does
  * not depend on the history of the map, and colliding keys cost only further comparisons.
@@ -27,12 +28,15 @@ final class HashOrder {
             // The compiler makes the implicit methods of a record final.
             boolean equalsByComponents = type.isRecord()
                     && Arrays.stream(type.getDeclaredMethods())
-                            .noneMatch(method -> method.getName().equals("equals") && !Modifier.isFinal(method.getModifiers()));
+                            .noneMatch(method ->
+                                    method.getName().equals("equals") && !Modifier.isFinal(method.getModifiers()));
             var fields = Arrays.stream(type.getDeclaredFields())
                     .filter(field -> !Modifier.isStatic(field.getModifiers()))
                     .sorted(Comparator.comparing(Field::getName))
                     .toArray(Field[]::new);
-            return equalsByComponents && Arrays.stream(fields).allMatch(Footprint::open) ? Optional.of(fields) : Optional.empty();
+            return equalsByComponents && Arrays.stream(fields).allMatch(Footprint::open)
+                    ? Optional.of(fields)
+                    : Optional.empty();
         }
     };
 

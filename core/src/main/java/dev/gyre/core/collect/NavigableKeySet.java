@@ -2,10 +2,11 @@ package dev.gyre.core.collect;
 
 import java.util.Comparator;
 import java.util.Iterator;
-import java.util.SortedSet;
-import org.jspecify.annotations.Nullable;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
 /** The keys of a sorted map. */
 final class NavigableKeySet<K> extends KeySet<K> implements NavigableSet<K> {
     private final NavigableMap<K, ?> sorted;
@@ -99,5 +100,4 @@ final class NavigableKeySet<K> extends KeySet<K> implements NavigableSet<K> {
     public SortedSet<K> tailSet(K from) {
         return tailSet(from, true);
     }
-
 }

@@ -3,6 +3,7 @@ package dev.gyre.core.collect;
 import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A node of a {@link Tree}. A leaf holds keys and values. A branch holds children, each with a lower bound of its keys;
  * searches ignore the bound of the first.

@@ -1,18 +1,19 @@
 package dev.gyre.core.collect;
 
 import java.util.AbstractCollection;
+import java.util.AbstractMap;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.Spliterator;
-import java.util.AbstractMap;
-import java.util.Collection;
-import java.util.Iterator;
-import java.util.NavigableMap;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+
 /** A view of the entries of a {@link FreezableSortedMap} between two optional bounds, in either direction. */
 final class Range<K, V extends @Nullable Object> extends AbstractMap<K, V> implements NavigableMap<K, V> {
     record Bound(Object key, boolean isInclusive) {}
@@ -82,12 +83,15 @@ final class Range<K, V extends @Nullable Object> extends AbstractMap<K, V> imple
     private @Nullable Entry<K, V> entryAt(Tree.@Nullable Position position) {
         return position == null || isAfterEnd(position.key())
                 ? null
-                : new SimpleImmutableEntry<>((K) position.key(), map.valueOf(position.leaf().value(position.index())));
+                : new SimpleImmutableEntry<>(
+                        (K) position.key(), map.valueOf(position.leaf().value(position.index())));
     }
 
     @Override
     public int size() {
-        return start == null && end == null ? map.size() : (int) entrySet().stream().count();
+        return start == null && end == null
+                ? map.size()
+                : (int) entrySet().stream().count();
     }
 
     @Override
@@ -280,5 +284,4 @@ final class Range<K, V extends @Nullable Object> extends AbstractMap<K, V> imple
     public SortedMap<K, V> tailMap(K from) {
         return tailMap(from, true);
     }
-
 }

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A B+ tree that shares its nodes with its earlier versions.
  *
@@ -193,7 +194,8 @@ final class Tree {
             if (found < 0) {
                 return null;
             }
-            var removed = new AbstractMap.SimpleImmutableEntry<Object, @Nullable Object>(node.key(found), node.value(found));
+            var removed =
+                    new AbstractMap.SimpleImmutableEntry<Object, @Nullable Object>(node.key(found), node.value(found));
             node.remove(found);
             size--;
             return removed;
@@ -213,7 +215,9 @@ final class Tree {
     /** Merges a child with the next one if that leaves room, so that the next insertion does not split them again. */
     private void mergeIfSmall(Node branch, int index) {
         int next = index + 1;
-        if (index < 0 || next >= branch.count || branch.child(index).count + branch.child(next).count > Node.CAPACITY * 3 / 4) {
+        if (index < 0
+                || next >= branch.count
+                || branch.child(index).count + branch.child(next).count > Node.CAPACITY * 3 / 4) {
             return;
         }
         var left = ownChild(branch, index);

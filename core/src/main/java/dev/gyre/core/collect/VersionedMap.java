@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
+
 /**
  * The implementation of both freezable maps: a reference to a {@link Version}. Freezing hands that version to a read-only
  * map, and the next write continues on a fork of it.
@@ -237,7 +238,8 @@ abstract class VersionedMap<K, V extends @Nullable Object> extends AbstractMap<K
     }
 
     /** Returns the entries from a position on, as long as their keys are in a range. */
-    final Iterator<Entry<K, V>> entriesFrom(Tree.@Nullable Position first, boolean isAscending, Predicate<Object> range) {
+    final Iterator<Entry<K, V>> entriesFrom(
+            Tree.@Nullable Position first, boolean isAscending, Predicate<Object> range) {
         return new Cursor(first, isAscending, range);
     }
 

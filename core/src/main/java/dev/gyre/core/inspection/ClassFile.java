@@ -8,8 +8,14 @@ import java.util.Map;
  *
  * @param supertypes the superclass, if there is one, and then the interfaces
  * @param methods the uses in each method, by its {@linkplain Member#signature signature}
+ * @param accessors the fields of each method that only returns one, or only assigns its parameters to them in order
  */
-record ClassFile(String name, String sourceFile, List<String> supertypes, Map<String, List<Use>> methods) {
+record ClassFile(
+        String name,
+        String sourceFile,
+        List<String> supertypes,
+        Map<String, List<Use>> methods,
+        Map<String, List<String>> accessors) {
     /** A method or a field. */
     record Member(String owner, String name, String descriptor) {
         String signature() {

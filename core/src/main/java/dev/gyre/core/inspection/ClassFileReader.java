@@ -24,11 +24,20 @@ final class ClassFileReader {
     private static final int HEADER_BYTES = 8;
     private static final int METHOD_HANDLE = 15;
 
+    private static final int ILOAD = 0x15;
+    private static final int ILOAD_0 = 0x1a;
+    private static final int ALOAD_0 = 0x2a;
+    private static final int ALOAD_3 = 0x2d;
     private static final int IINC = 0x84;
     private static final int TABLESWITCH = 0xaa;
     private static final int LOOKUPSWITCH = 0xab;
+    private static final int IRETURN = 0xac;
+    private static final int RETURN = 0xb1;
     private static final int GETSTATIC = 0xb2;
+    private static final int GETFIELD = 0xb4;
+    private static final int PUTFIELD = 0xb5;
     private static final int INVOKEVIRTUAL = 0xb6;
+    private static final int INVOKESPECIAL = 0xb7;
     private static final int INVOKEINTERFACE = 0xb9;
     private static final int INVOKEDYNAMIC = 0xba;
     private static final int WIDE = 0xc4;
@@ -80,8 +89,12 @@ final class ClassFileReader {
         var methods = new LinkedHashMap<String, List<Use>>();
         members.forEach((signature, code) ->
                 methods.put(signature, code.map(this::readCode).orElse(List.of())));
+        var accessors = new LinkedHashMap<String, List<String>>();
+        members.forEach((signature, code) ->
+                code.flatMap(this::accessedFields).ifPresent(fields -> accessors.put(signature, fields)));
         var source = attributes.get("SourceFile");
-        return new ClassFile(name, source == null ? "Unknown Source" : text(at(source)), supertypes, methods);
+        return new ClassFile(
+                name, source == null ? "Unknown Source" : text(at(source)), supertypes, methods, accessors);
     }
 
     private void readConstants() throws IOException {
@@ -150,6 +163,34 @@ final class ClassFileReader {
             use(start + pc, line).ifPresent(uses::add);
         }
         return uses;
+    }
+
+    /** Returns the fields of a method that is one of the {@link ClassFile#accessors}. */
+    private Optional<List<String>> accessedFields(int offset) {
+        int pc = offset + 8; // after the sizes of the stack, the locals and the code
+        if (opcode(pc) == ALOAD_0 && opcode(pc + 1) == GETFIELD) {
+            boolean isReturned = opcode(pc + 4) >= IRETURN && opcode(pc + 4) < RETURN;
+            return isReturned ? Optional.of(List.of(member(at(pc + 2)).name())) : Optional.empty();
+        }
+        if (opcode(pc) == ALOAD_0
+                && opcode(pc + 1) == INVOKESPECIAL
+                && member(at(pc + 2)).owner().equals("java/lang/Record")) {
+            pc += 4;
+        }
+        var fields = new ArrayList<String>();
+        int lastParameter = 0;
+        while (opcode(pc) == ALOAD_0 && opcode(pc + 1) >= ILOAD && opcode(pc + 1) <= ALOAD_3) {
+            int load = opcode(pc + 1);
+            int parameter = load < ILOAD_0 ? opcode(pc + 2) : (load - ILOAD_0) % 4;
+            pc += load < ILOAD_0 ? 3 : 2;
+            if (parameter <= lastParameter || opcode(pc) != PUTFIELD) {
+                return Optional.empty();
+            }
+            fields.add(member(at(pc + 1)).name());
+            lastParameter = parameter;
+            pc += 3;
+        }
+        return opcode(pc) == RETURN ? Optional.of(fields) : Optional.empty();
     }
 
     /** Returns the source lines by the position of their first instruction. */

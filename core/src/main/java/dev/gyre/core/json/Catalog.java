@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ShortNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.types.Footprint;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -174,7 +175,7 @@ final class Catalog {
         Arrays.sort(fields, Comparator.comparing(field -> field.getName()));
         for (var field : fields) {
             boolean isConstant = Modifier.isStatic(field.getModifiers()) && Modifier.isFinal(field.getModifiers());
-            if (isConstant && Comparator.class.isAssignableFrom(field.getType()) && Members.open(field)) {
+            if (isConstant && Comparator.class.isAssignableFrom(field.getType()) && Footprint.open(field)) {
                 try {
                     if (field.get(null) instanceof Comparator<?> comparator) {
                         add(type.getName() + "." + field.getName(), comparator);
@@ -192,6 +193,10 @@ final class Catalog {
 
     Creation creationOf(Class<?> type) {
         return creations.getOrDefault(type, Creation.BY_JACKSON);
+    }
+
+    boolean hasAlias(Class<?> type) {
+        return aliases.containsKey(type);
     }
 
     String nameOf(Class<?> type) {

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.core.collect.FreezableMap;
+import dev.gyre.core.collect.FreezableSortedMap;
+import dev.gyre.core.types.Freezable;
 import java.lang.reflect.Array;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
@@ -139,6 +144,7 @@ record Container(
         var hashed = Behavior.HASHED;
         add(HashSet.class, hashed, recipe -> allocated(new HashSet<>(recipe.capacity)), Set.class);
         add(HashMap.class, hashed, recipe -> allocated(new HashMap<>(recipe.capacity)));
+        add(FreezableMap.class, hashed, recipe -> new FreezableMap<>());
         add(Hashtable.class, hashed, recipe -> new Hashtable<>());
         add(ConcurrentHashMap.class, hashed, recipe -> new ConcurrentHashMap<>(), ConcurrentMap.class);
         add(ConcurrentHashMap.KeySetView.class, hashed, recipe -> ConcurrentHashMap.newKeySet());
@@ -154,6 +160,7 @@ record Container(
         add(TreeMap.class, sorted, recipe -> new TreeMap<>(recipe.comparator), SortedMap.class, NavigableMap.class);
         add(ConcurrentSkipListSet.class, sorted, recipe -> new ConcurrentSkipListSet<>(recipe.comparator));
         add(ConcurrentSkipListMap.class, sorted, recipe -> new ConcurrentSkipListMap<>(recipe.comparator));
+        add(FreezableSortedMap.class, sorted, recipe -> new FreezableSortedMap<>(recipe.comparator));
         add(EnumMap.class, sorted, recipe -> new EnumMap(recipe.itemType));
         add(EnumSet.class, sorted, recipe -> EnumSet.noneOf((Class) recipe.itemType));
     }
@@ -252,8 +259,31 @@ record Container(
     /** Returns whether Jackson by itself reads a value of the declared type as this container. */
     boolean isDefaultFor(Class<?> declared) {
         return defaultFor.contains(declared)
-                || (declared == type && !type.isInterface() && behavior != Behavior.ACCESS)
+                || (declared == type && !type.isInterface() && behavior != Behavior.ACCESS && !isFreezable())
                 || (declared.isArray() && type.isArray());
+    }
+
+    /** Returns the container that Jackson creates for a declared type, if there is one for maps or for collections. */
+    static Optional<Container> declaredAs(Class<?> declared, boolean isMap) {
+        return BY_NAME.values().stream()
+                .filter(one ->
+                        one.isMap() == isMap && (one.isFreezable() ? one.type == declared : one.isDefaultFor(declared)))
+                .findFirst();
+    }
+
+    boolean isFreezable() {
+        return Freezable.class.isAssignableFrom(type);
+    }
+
+    /** Returns the freezable map that corresponds to this standard map. */
+    Container freezable() {
+        return Objects.requireNonNull(
+                ofClass(behavior == Behavior.SORTED ? FreezableSortedMap.class : FreezableMap.class));
+    }
+
+    /** Returns the standard map that corresponds to this freezable map. */
+    Container standard() {
+        return Objects.requireNonNull(ofClass(behavior == Behavior.SORTED ? TreeMap.class : HashMap.class));
     }
 
     boolean isMap() {

@@ -2,6 +2,7 @@ package dev.gyre.core.json;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.AbstractMap;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -12,6 +13,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.PriorityBlockingQueue;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,16 @@ final class Contents {
                 StreamSupport.stream(array.spliterator(), false).toList();
             default -> null;
         };
+    }
+
+    static Object entry(@Nullable Object key, @Nullable Object value) {
+        return new AbstractMap.SimpleImmutableEntry<@Nullable Object, @Nullable Object>(key, value);
+    }
+
+    /** Returns whether a value is a queue with a limit, which no {@link Container} has. */
+    static boolean isBounded(Object value) {
+        return value instanceof BlockingQueue<?> queue
+                && (long) queue.remainingCapacity() + queue.size() < Integer.MAX_VALUE;
     }
 
     static boolean isMap(Object value) {
@@ -61,10 +73,15 @@ final class Contents {
         for (var half = keys.spliterator().trySplit(); half != null; half = half.trySplit()) {
             capacity *= 2;
         }
+        return capacity == 1 || capacity == usualCapacity(size) ? null : capacity;
+    }
+
+    /** Returns the size of the table of a new {@code HashMap} after a number of insertions. */
+    static int usualCapacity(int size) {
         long usual = Container.INITIAL_CAPACITY;
         while (size > usual / 4 * 3) {
             usual *= 2;
         }
-        return capacity == 1 || capacity == usual ? null : capacity;
+        return (int) Math.min(usual, Integer.MAX_VALUE);
     }
 }

@@ -2,6 +2,7 @@ package dev.gyre.core.json;
 
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.deser.BeanDeserializer;
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +24,17 @@ enum Creation {
     /** Java serialization creates objects in this way. The compiler does not let a class name it without a warning. */
     private static final String REFLECTION_FACTORY = "sun.reflect.ReflectionFactory";
 
+    private static final ClassValue<Constructor<?>> ALLOCATORS = new ClassValue<>() {
+        @Override
+        protected Constructor<?> computeValue(Class<?> type) {
+            return newAllocator(type);
+        }
+    };
+
     /** Returns a new object whose fields are yet to be read, or null if its constructor needs their values. */
     @Nullable Object begin(BeanDeserializer bean, DeserializationContext context) throws IOException {
         if (this == WITHOUT_CONSTRUCTOR) {
-            return allocate(bean.handledType());
+            return construct(allocator(bean.handledType()), new Object[0]);
         }
         var instantiator = bean.getValueInstantiator();
         return this == BY_JACKSON && instantiator.canCreateFromObjectWith()
@@ -34,18 +42,31 @@ enum Creation {
                 : instantiator.createUsingDefault(context);
     }
 
-    private static Object allocate(Class<?> type) throws IOException {
+    static Object construct(Constructor<?> constructor, @Nullable Object[] arguments) {
+        try {
+            return constructor.newInstance(arguments);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException(
+                    "cannot create a " + constructor.getName() + ": " + ClassUtil.getRootCause(e), e);
+        }
+    }
+
+    /** Returns a constructor without parameters that runs no code of the class. */
+    static Constructor<?> allocator(Class<?> type) {
+        return ALLOCATORS.get(type);
+    }
+
+    private static Constructor<?> newAllocator(Class<?> type) {
         try {
             var factories = Class.forName(REFLECTION_FACTORY);
-            var constructor = (Constructor<?>) factories
+            return (Constructor<?>) factories
                     .getMethod("newConstructorForSerialization", Class.class, Constructor.class)
                     .invoke(
                             factories.getMethod("getReflectionFactory").invoke(null),
                             type,
                             Object.class.getConstructor());
-            return constructor.newInstance();
         } catch (ReflectiveOperationException e) {
-            throw new IOException(
+            throw new IllegalArgumentException(
                     "cannot create a " + type.getName() + ": give it a constructor without parameters", e);
         }
     }

@@ -52,7 +52,7 @@ final class Digest {
     }
 
     /** FNV-1a over the characters. */
-    private static long ofText(String text) {
+    static long ofText(String text) {
         long hash = 0xcbf29ce484222325L;
         for (int i = 0; i < text.length(); i++) {
             hash = (hash ^ text.charAt(i)) * 0x100000001b3L;
@@ -60,7 +60,7 @@ final class Digest {
         return hash;
     }
 
-    private static long mix(long hash, long next) {
+    static long mix(long hash, long next) {
         long mixed = (Long.rotateLeft(hash, 23) + next + 1) * 0x9e3779b97f4a7c15L;
         return mixed ^ (mixed >>> 29);
     }

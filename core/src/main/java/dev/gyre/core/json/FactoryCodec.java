@@ -4,10 +4,7 @@ import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.deser.BeanDeserializer;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.gyre.core.codec.Json;
-import dev.gyre.core.codec.ObjectCodec;
 import dev.gyre.core.codec.ValueTypeCheck;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,7 +32,7 @@ import java.util.function.Supplier;
  *
  * @param <S> the class of the object
  */
-final class FactoryCodec<S> implements ObjectCodec<S> {
+final class FactoryCodec<S> extends RootCodec<S, FactoryCodec.State> {
     /** Lets the object be of any class, whereas the root of a {@link StateCodec} must be a record. A stored format. */
     record State(Object machine) {}
 
@@ -88,7 +85,7 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
             isFilled = hasDefaultConstructor
                     || trial.creation != Creation.BY_JACKSON
                     || (isPlainClass(actualType)
-                            && copy.fields().unmentioned(actualType).isEmpty()
+                            && copy.unmentioned(actualType).isEmpty()
                             && comparison.configuresAllOfRoot());
             settings = comparison.find(isFilled);
             if (trial.creation == Creation.BY_JACKSON && hasDefaultConstructor && settings.configuresRoot()) {
@@ -157,22 +154,17 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
     }
 
     @Override
-    public byte[] encode(S object) throws IOException {
-        try {
-            return codec.encode(new State(object));
-        } catch (UnrestorableStateException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+    StateCodec<State> codec() {
+        return codec;
     }
 
     @Override
-    public <O extends OutputStream> O write(S object, Supplier<O> streams) {
-        return codec.writeSnapshot(new State(object), streams);
+    State rootOf(S object) {
+        return new State(object);
     }
 
     @Override
-    public S decode(byte[] snapshot) {
-        var decoded = codec.decodeWithFields(snapshot);
+    S objectOf(StateCodec.Decoded<State> decoded) {
         Object copy = decoded.state().machine();
         S made = factory.get();
         if (made.getClass() != actualType || copy.getClass() != actualType) {
@@ -191,7 +183,7 @@ final class FactoryCodec<S> implements ObjectCodec<S> {
         }
         Object target = isNew ? made : settings.copyRoot(made, ClassUtil.createInstance(actualType, true));
         settings.resetCaches(copy, target);
-        StateMover.move(copy, target, decoded.fields().unmentioned(actualType));
+        StateMover.move(copy, target, decoded.unmentioned(actualType));
         return type.cast(target);
     }
 

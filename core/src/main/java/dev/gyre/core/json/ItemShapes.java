@@ -1,7 +1,9 @@
 package dev.gyre.core.json;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 
 /** The shapes of a container's items, one by one. */
 final class ItemShapes {
@@ -26,5 +28,31 @@ final class ItemShapes {
         }
         left--;
         return current;
+    }
+
+    /** Joins the shapes of items into runs. */
+    static final class Collector {
+        private final List<Shape.Run> runs = new ArrayList<>();
+        private Shape current = Shape.PLAIN;
+        private int count;
+
+        void add(Shape shape) {
+            if (!shape.equals(current)) {
+                if (count > 0) {
+                    runs.add(new Shape.Run(count, current));
+                }
+                current = shape;
+                count = 0;
+            }
+            count++;
+        }
+
+        /** Returns the runs up to the last one that is not plain. It must be called once. */
+        List<Shape.Run> toRuns() {
+            if (!current.isPlain()) {
+                runs.add(new Shape.Run(count, current));
+            }
+            return runs;
+        }
     }
 }

@@ -183,6 +183,10 @@ public final class JsonRecords<R> {
         }
     }
 
+    String nameOf(R value) {
+        return types.of(value).name();
+    }
+
     /** Returns the record that a document names. */
     PayloadType<? extends R> typeOf(byte[] json, int from, int length) throws IOException {
         var name = plainTypeOf(json, from, length);

@@ -23,6 +23,7 @@ import com.fasterxml.jackson.databind.ser.impl.UnknownSerializer;
 import com.fasterxml.jackson.databind.ser.std.BeanSerializerBase;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.types.Footprint;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -122,6 +123,7 @@ final class Members {
     private boolean isComplete = true;
     private boolean hasVariables;
     private boolean omitsValues;
+    private boolean hasOuterInstance;
 
     private Members(Class<?> type) {
         overridesEquals = Arrays.stream(type.getMethods())
@@ -139,11 +141,12 @@ final class Members {
                 if (Modifier.isStatic(field.getModifiers())) {
                     continue;
                 }
+                hasOuterInstance |= field.getName().startsWith("this$");
                 if (isJdk(owner)) {
                     isComplete = false;
                 } else if (isState(field) && !jackson.ignored.contains(field.getName())) {
                     add(field, javaType, jackson);
-                } else if (!field.isSynthetic() && open(field)) {
+                } else if (!field.isSynthetic() && Footprint.open(field)) {
                     transients.add(new Member(field, null, resolve(field, javaType), null, false, List.of()));
                 }
             }
@@ -198,8 +201,8 @@ final class Members {
 
     private void add(Field field, JavaType owner, Properties jackson) {
         Method accessor = null;
-        if (!open(field)) {
-            accessor = accessorOf(field).filter(Members::open).orElse(null);
+        if (!Footprint.open(field)) {
+            accessor = accessorOf(field).filter(Footprint::open).orElse(null);
             if (accessor == null) {
                 isComplete = false;
                 return;
@@ -268,16 +271,6 @@ final class Members {
     private static JavaType resolve(Field field, JavaType owner) {
         var bindings = owner.findSuperType(field.getDeclaringClass()).getBindings();
         return Json.MAPPER.getTypeFactory().resolveMemberType(field.getGenericType(), bindings);
-    }
-
-    /** Makes a member accessible. Jackson does it, because a user's module may be open to Jackson alone. */
-    static boolean open(java.lang.reflect.Member member) {
-        try {
-            ClassUtil.checkAndFixAccess(member, true);
-            return true;
-        } catch (IllegalArgumentException closedModule) {
-            return false;
-        }
     }
 
     private static boolean hasOwnForm(Class<?> type) {
@@ -358,6 +351,10 @@ final class Members {
     /** Returns whether a field of the state is not final. */
     boolean hasVariables() {
         return hasVariables;
+    }
+
+    boolean hasOuterInstance() {
+        return hasOuterInstance;
     }
 
     boolean overridesEquals() {

@@ -13,7 +13,6 @@ import dev.gyre.core.codec.SealedTypes;
 import dev.gyre.core.codec.TrustedJson;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
@@ -100,8 +99,7 @@ final class ShapeFinder {
     private Shape of(@Nullable Object value, JavaType declared) {
         var raw = declared.getRawClass();
         if (value == null) {
-            boolean isReplaced = declared.isReferenceType() || NEVER_NULL.contains(raw) || raw == JsonNode.class;
-            return isReplaced ? Shape.NULL : Shape.PLAIN;
+            return replacesNull(declared) ? Shape.NULL : Shape.PLAIN;
         }
         if (raw.isPrimitive() || (Part.isSimple(value) && value.getClass() == raw)) {
             return Shape.PLAIN;
@@ -123,7 +121,14 @@ final class ShapeFinder {
         return id == null ? shape : shape.withId(id);
     }
 
-    private static boolean hasIdentity(Object value) {
+    /** Returns whether Jackson reads a null of a declared type as something else. */
+    static boolean replacesNull(JavaType declared) {
+        return declared.isReferenceType()
+                || NEVER_NULL.contains(declared.getRawClass())
+                || declared.hasRawClass(JsonNode.class);
+    }
+
+    static boolean hasIdentity(Object value) {
         var wrapper = Wrapper.of(value);
         if (wrapper != null && wrapper.isView()) {
             return false;
@@ -165,17 +170,12 @@ final class ShapeFinder {
                 : Shape.ofKind(kind);
     }
 
-    private static boolean isCustom(Class<?> type) {
+    static boolean isCustom(Class<?> type) {
         return !Members.isJdk(type) && Members.of(type).isCustom();
     }
 
     /** Returns whether Jackson by itself reads a value of the declared type as the class that it has. */
     private static boolean isImplied(Object value, Class<?> type, Class<?> declared) {
-        if (type == declared
-                || (declared.isInterface() && declared.isSealed() && type.isRecord())
-                || SealedTypes.isOfKotlin(declared)) {
-            return true;
-        }
         if (declared == JsonNode.class && value instanceof JsonNode node) {
             return node.isTextual()
                     || node.isInt()
@@ -184,8 +184,17 @@ final class ShapeFinder {
                     || (node instanceof LongNode && !node.canConvertToInt())
                     || (node instanceof DoubleNode number && !number.isNaN());
         }
+        return isImplied(type, declared);
+    }
+
+    static boolean isImplied(Class<?> type, Class<?> declared) {
+        if (type == declared
+                || (declared.isInterface() && declared.isSealed() && type.isRecord())
+                || SealedTypes.isOfKotlin(declared)) {
+            return true;
+        }
         if (declared == Object.class) {
-            return value instanceof String || value instanceof Boolean || value instanceof Integer;
+            return type == String.class || type == Boolean.class || type == Integer.class;
         }
         // Such as ZoneId or Path: the JDK hides the class, and Jackson reads the declared type.
         return Members.isJdk(type) && !Modifier.isPublic(type.getModifiers());
@@ -247,9 +256,7 @@ final class ShapeFinder {
 
     /** Returns the shapes of the items up to the last one that is not plain. */
     private List<Shape.Run> runsOf(Collection<?> items, boolean isMap, JavaType itemType) {
-        List<Shape.Run> runs = new ArrayList<>();
-        var current = Shape.PLAIN;
-        int count = 0;
+        var shapes = new ItemShapes.Collector();
         int index = 0;
         for (var item : items) {
             Shape shape;
@@ -261,19 +268,9 @@ final class ShapeFinder {
                 shape = of(item, itemType);
             }
             trail.leave();
-            if (!shape.equals(current)) {
-                if (count > 0) {
-                    runs.add(new Shape.Run(count, current));
-                }
-                current = shape;
-                count = 0;
-            }
-            count++;
+            shapes.add(shape);
         }
-        if (!current.isPlain()) {
-            runs.add(new Shape.Run(count, current));
-        }
-        return runs;
+        return shapes.toRuns();
     }
 
     private Shape ofMembers(Object value, @Nullable String kind, JavaType type) {
@@ -322,19 +319,19 @@ final class ShapeFinder {
             return Shape.PLAIN;
         }
         try {
-            var json = CarriedJson.of(out -> Json.MAPPER
-                    .writerFor(
-                            declared.isContainerType()
-                                            || declared.isReferenceType()
-                                            || declared.isInterface()
-                                            || SealedTypes.includes(declared.getRawClass())
-                                    ? declared
-                                    : null)
-                    .writeValue(out, value));
-            return shape.withJson(json);
+            return shape.withJson(CarriedJson.of(jsonOf(value, declared)));
         } catch (IOException e) {
             return blocked("cannot be written as JSON: " + TrustedJson.explain(e));
         }
+    }
+
+    /** Returns the JSON that a value has in a field of a declared type. */
+    static TrustedJson.Writing jsonOf(Object value, JavaType declared) {
+        boolean needsType = declared.isContainerType()
+                || declared.isReferenceType()
+                || declared.isInterface()
+                || SealedTypes.includes(declared.getRawClass());
+        return out -> Json.MAPPER.writerFor(needsType ? declared : null).writeValue(out, value);
     }
 
     private Shape blocked(String reason) {

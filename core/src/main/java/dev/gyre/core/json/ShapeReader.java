@@ -116,9 +116,21 @@ final class ShapeReader {
         }
         var container = Container.named(kind);
         if (container != null) {
+            if (shape.isOfFreezable()
+                    && declared.isTypeOrSuperTypeOf(container.freezable().type())) {
+                return readContainer(container.freezable(), declared, shape);
+            }
             boolean fits = declared.isTypeOrSuperTypeOf(container.type())
                     || (declared.isArrayType() && container.type().isArray());
-            return fits ? readContainer(container, declared, shape) : readPlain(declared);
+            // The items keep their shapes in another container, because those may hold their private fields.
+            var chosen = fits
+                    ? Optional.of(container)
+                    : Container.declaredAs(declared.getRawClass(), container.isMap())
+                            .filter(other -> other.isFreezable()
+                                    || (shape.items() != null
+                                            && declared.isContainerType()
+                                            && !declared.getContentType().isPrimitive()));
+            return chosen.isPresent() ? readContainer(chosen.get(), declared, shape) : readPlain(declared);
         }
         var empty = catalog.newMap(kind);
         var type = empty != null ? empty.getClass() : catalog.classNamed(kind);

@@ -5,13 +5,19 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.JavaType;
 import dev.gyre.core.Internal;
+import dev.gyre.core.codec.EncodedState;
 import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.ObjectCodec;
 import dev.gyre.core.codec.PayloadType;
 import dev.gyre.core.codec.RenamedField;
 import dev.gyre.core.codec.TrustedJson;
+import dev.gyre.core.types.Freezable;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A snapshot codec that guarantees an exact round trip. It refuses to encode a state that it could not restore.
@@ -55,8 +62,15 @@ public final class StateCodec<S> {
     /** The shape of a snapshot that has none of its own. */
     private final Shape template;
 
-    /** A decoded state, and the fields that its snapshot had. */
-    record Decoded<S>(S state, FieldSurvey fields) {}
+    private final Shape freezables;
+    private final BinaryCodec binary;
+
+    /** A decoded state, and the fields that its snapshot had, unless those are known to be the fields of this program. */
+    record Decoded<S>(S state, Optional<FieldSurvey> fields) {
+        List<Members.Member> unmentioned(Class<?> type) {
+            return fields.map(survey -> survey.unmentioned(type)).orElse(List.of());
+        }
+    }
 
     /** Creates a codec without verifying the initial state. */
     StateCodec(
@@ -69,9 +83,11 @@ public final class StateCodec<S> {
         declared = Json.MAPPER.constructType(type);
         records = JsonRecords.of(type);
         catalog = new Catalog(roots, initial, aliases, creations);
-        template = type.isRecord()
-                ? ShapeFinder.find(initial, declared, catalog).shape().invariant()
-                : Shape.PLAIN;
+        var shape =
+                type.isRecord() ? ShapeFinder.find(initial, declared, catalog).shape() : Shape.PLAIN;
+        template = shape.invariant();
+        freezables = shape.freezables();
+        binary = new BinaryCodec(declared, catalog, freezables, !template.isPlain());
     }
 
     /**
@@ -121,6 +137,77 @@ public final class StateCodec<S> {
     }
 
     /**
+     * Returns this codec with the binary encoding, freezing and measuring.
+     *
+     * @hidden
+     */
+    @Internal
+    public ObjectCodec<S> asObjectCodec() {
+        return new RootCodec<S, S>() {
+            @Override
+            StateCodec<S> codec() {
+                return StateCodec.this;
+            }
+
+            @Override
+            S rootOf(S object) {
+                return object;
+            }
+
+            @Override
+            S objectOf(Decoded<S> decoded) {
+                return decoded.state();
+            }
+        };
+    }
+
+    /**
+     * Works like {@link ObjectCodec#freeze} for a codec of the application, and so copies the transient fields too. An object
+     * asks for this by having a freezable map in one of its fields.
+     *
+     * @hidden
+     */
+    @Internal
+    public static <S> Optional<Supplier<S>> freezeAllFields(S object) {
+        var members = Members.of(object.getClass());
+        boolean hasMap = Stream.concat(members.all().stream(), members.transients().stream())
+                .anyMatch(field -> field.get(object) instanceof Freezable);
+        return hasMap ? Freezer.freeze(object, true) : Optional.empty();
+    }
+
+    /**
+     * Returns a snapshot in either encoding as a snapshot in JSON, without the classes of the application.
+     *
+     * @hidden
+     */
+    @Internal
+    public static byte[] toJsonSnapshot(byte[] snapshot) throws IOException {
+        var in = new ByteArrayInputStream(snapshot);
+        return isBinary(snapshot) ? Transcoder.toSnapshot(Schema.read(in), BlockInput.of(in)) : snapshot;
+    }
+
+    /**
+     * Prints a snapshot as JSON for people, without the classes of the application. One that is JSON already is copied.
+     *
+     * @throws IllegalArgumentException if the bytes are damaged, or are in neither encoding
+     * @hidden
+     */
+    @Internal
+    public static void print(InputStream snapshot, OutputStream out) throws IOException {
+        var in = new PushbackInputStream(snapshot);
+        if (Schema.isNext(in)) {
+            var json = Json.MAPPER.createGenerator(out).useDefaultPrettyPrinter();
+            Transcoder.print(Schema.read(in), BlockInput.of(in), json);
+            json.flush();
+        } else if (in.read() == '{') {
+            out.write('{');
+            in.transferTo(out);
+        } else {
+            throw new IllegalArgumentException("the state is in a format of the application's own");
+        }
+    }
+
+    /**
      * Encodes a state, after verifying that {@link #decode} restores an identical state from the result.
      *
      * @throws UnrestorableStateException if the state cannot be written, cannot be read back, or comes back changed
@@ -135,19 +222,35 @@ public final class StateCodec<S> {
             snapshot = write(state, found);
             difference = Comparison.between(state, read(snapshot));
         } catch (RuntimeException e) { // accessors, constructors and comparators of the application run here
-            var reason = e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : e.toString();
-            throw new UnrestorableStateException(refusal(obstacle.orElse(reason)), e);
+            throw new UnrestorableStateException(refusal(type, obstacle.orElse(reasonOf(e))), e);
         }
         if (difference.isPresent()) {
             var found = difference.get();
             var change = found.path() + " is " + found.expected() + ", but would be restored as " + found.actual();
             throw new UnrestorableStateException(
-                    refusal(obstacle.map(cause -> cause + " (" + change + ")").orElse(change)), null);
+                    refusal(
+                            type,
+                            obstacle.map(cause -> cause + " (" + change + ")").orElse(change)),
+                    null);
         }
         return snapshot;
     }
 
-    private String refusal(String reason) {
+    EncodedState encodeBinary(S state) throws IOException {
+        return binary.encode(state, records.nameOf(state));
+    }
+
+    EncodedState.Summary summarizeBinary(S state) throws IOException {
+        return binary.summarize(state);
+    }
+
+    static String reasonOf(Exception e) {
+        return e instanceof IllegalArgumentException || e instanceof IOException
+                ? String.valueOf(e.getMessage())
+                : e.toString();
+    }
+
+    static String refusal(Class<?> type, String reason) {
         return "a snapshot cannot restore this " + type.getName() + ": " + reason + ". See docs/reference/state.md";
     }
 
@@ -157,8 +260,9 @@ public final class StateCodec<S> {
 
     private <O extends OutputStream> O write(S state, ShapeFinder.Found found, Supplier<O> streams) {
         return records.write(state, streams, out -> {
-            if (!found.shape().isPlain() || !template.isPlain()) {
-                out.writeObjectField(Shape.FIELD, found.shape());
+            var shape = found.shape().declining(freezables);
+            if (!shape.isPlain() || !template.isPlain()) {
+                out.writeObjectField(Shape.FIELD, shape);
             }
             if (!found.nulls().isEmpty()) {
                 out.writeObjectField(FieldSurvey.NULLS, found.nulls());
@@ -189,7 +293,7 @@ public final class StateCodec<S> {
     }
 
     /**
-     * Decodes a state from a snapshot, or from the JSON that {@link JsonRecords} wrote for it.
+     * Decodes a state from a snapshot in JSON, from the binary snapshot of a node, or from the JSON that {@link JsonRecords} wrote for it.
      *
      * @throws IllegalArgumentException if the bytes are not a snapshot of this type of state, or a field seems to have
      *     been renamed since they were written
@@ -200,6 +304,48 @@ public final class StateCodec<S> {
 
     /** Works like {@link #decode}, and also returns which fields the snapshot had. */
     Decoded<S> decodeWithFields(byte[] snapshot) {
+        try {
+            return isBinary(snapshot) ? decodeWithFields(new ByteArrayInputStream(snapshot)) : decodeJson(snapshot);
+        } catch (IOException e) {
+            throw records.unreadable(e);
+        }
+    }
+
+    private static boolean isBinary(byte[] snapshot) {
+        return snapshot.length > 0 && Schema.isBinary(snapshot[0]);
+    }
+
+    Decoded<S> decodeWithFields(InputStream snapshot) throws IOException {
+        var in = new PushbackInputStream(snapshot);
+        if (!Schema.isNext(in)) {
+            return decodeJson(readAll(in));
+        }
+        var schema = Schema.read(in);
+        var values = BlockInput.of(in);
+        var state = binary.decode(schema, values);
+        var decoded = state.isPresent()
+                ? new Decoded<>(type.cast(state.get()), Optional.empty())
+                : decodeJson(Transcoder.toSnapshot(schema, values));
+        if (in.read() >= 0) {
+            throw BlockInput.damaged("it has bytes after its end");
+        }
+        return decoded;
+    }
+
+    /** Needs no second copy if the stream knows its length. */
+    private static byte[] readAll(InputStream in) throws IOException {
+        var known = new byte[in.available()];
+        int length = in.readNBytes(known, 0, known.length);
+        var rest = in.readAllBytes();
+        return length == known.length && rest.length == 0
+                ? known
+                : ByteBuffer.allocate(length + rest.length)
+                        .put(known, 0, length)
+                        .put(rest)
+                        .array();
+    }
+
+    private Decoded<S> decodeJson(byte[] snapshot) {
         var fields = survey(snapshot);
         S state;
         try {
@@ -211,7 +357,7 @@ public final class StateCodec<S> {
         if (fields.mayShowRenaming()) {
             requireNoRenaming(fields, surveyRewritten(state));
         }
-        return new Decoded<>(state, fields);
+        return new Decoded<>(state, Optional.of(fields));
     }
 
     private void requireNoRenaming(FieldSurvey fields, Optional<FieldSurvey> rewritten) {
@@ -244,7 +390,8 @@ public final class StateCodec<S> {
     S read(byte[] snapshot) {
         try {
             var record = records.typeOf(snapshot, 0, snapshot.length);
-            var shape = TrustedJson.read(snapshot, 0, snapshot.length, in -> readShape(in, snapshot));
+            var shape = TrustedJson.read(snapshot, 0, snapshot.length, in -> readShape(in, snapshot))
+                    .adopting(freezables);
             if (shape.isPlain()) {
                 return TrustedJson.read(record, snapshot, 0, snapshot.length);
             }

@@ -78,7 +78,11 @@ record Wrapper(String name, Class<?> type, Function<@Nullable Object, Object> wr
     }
 
     static @Nullable Wrapper of(Object value) {
-        return BY_CLASS.get(value.getClass());
+        return ofClass(value.getClass());
+    }
+
+    static @Nullable Wrapper ofClass(Class<?> type) {
+        return BY_CLASS.get(type);
     }
 
     static @Nullable Wrapper named(String name) {

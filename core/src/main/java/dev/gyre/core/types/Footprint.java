@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+
 /**
  * A sum of the estimated sizes of values. The estimate depends only on the values, and so is the same in every process.
  * Not thread-safe.
@@ -199,8 +200,8 @@ public final class Footprint {
                 case BigInteger number -> addData(number.bitLength() / Byte.SIZE);
                 case BigDecimal number -> addLeaf(number.unscaledValue());
                 case java.net.URI uri -> addText(uri.toString());
-                case Object array when array.getClass().isArray() ->
-                    addData((long) Long.BYTES * Array.getLength(array));
+                case Object array
+                when array.getClass().isArray() -> addData((long) Long.BYTES * Array.getLength(array));
                 default -> addNumbers(1);
             }
         }

@@ -2,6 +2,7 @@ package dev.gyre.core.types;
 
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+
 /** A map that freezes in constant time, as the encodings of states see it. */
 public interface Freezable {
     /** Returns a read-only map of the same class with the present entries. */

@@ -1,6 +1,10 @@
 package dev.gyre.core.collect;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
 import java.util.ArrayList;
@@ -20,9 +24,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 class FreezableMapTest {
     private static final Seeds SEEDS = Seeds.of(10, 300);
 
@@ -47,7 +49,8 @@ class FreezableMapTest {
                 case 0 -> map.descendingMap();
                 case 1 -> map.headMap(bound, random.nextBoolean());
                 case 2 -> map.tailMap(bound, random.nextBoolean());
-                default -> map.subMap(bound, random.nextBoolean(), bound + random.nextInt(-200, 200), random.nextBoolean());
+                default ->
+                    map.subMap(bound, random.nextBoolean(), bound + random.nextInt(-200, 200), random.nextBoolean());
             };
         }
         int key = center + random.nextInt(-6, 7);
@@ -56,7 +59,8 @@ class FreezableMapTest {
             case 0 -> map.put(key, center);
             case 1 -> map.remove(key);
             case 2 -> Arrays.asList(map.get(key), map.containsKey(key), map.isEmpty(), map.size());
-            case 3 -> Arrays.asList(map.lowerEntry(key), map.floorEntry(key), map.ceilingEntry(key), map.higherEntry(key));
+            case 3 ->
+                Arrays.asList(map.lowerEntry(key), map.floorEntry(key), map.ceilingEntry(key), map.higherEntry(key));
             case 4 -> Arrays.asList(set.lower(key), set.floor(key), set.ceiling(key), set.higher(key));
             case 5 -> Arrays.asList(set.pollFirst(), set.pollLast());
             case 6 -> List.of(set.first(), set.last());
@@ -161,7 +165,8 @@ class FreezableMapTest {
     @Sweep
     void nestedMapsFreezeWithTheEnclosingOneWhileTheyAreChangedAndMoved() {
         SEEDS.forEachRandom(random -> {
-            var maps = Stream.generate(FreezableMap<Object, Object>::new).limit(8).toList();
+            var maps =
+                    Stream.generate(FreezableMap<Object, Object>::new).limit(8).toList();
             List<Frozen> frozen = new ArrayList<>();
             for (int i = 0; i < 2000; i++) {
                 int index = random.nextInt(maps.size() - 1);
@@ -175,7 +180,9 @@ class FreezableMapTest {
                         if (!map.footprint().hasMutableValues()) {
                             frozen.add(new Frozen(map.freeze(), deepCopy(map, HashMap::new)));
                             FreezableMap<Object, Object> rebuilt = deepCopy(map, FreezableMap::new);
-                            assertEquals(rebuilt.footprint().heapBytes(), map.footprint().heapBytes());
+                            assertEquals(
+                                    rebuilt.footprint().heapBytes(),
+                                    map.footprint().heapBytes());
                         }
                     }
                     default -> map.put(key, "v" + i);

@@ -1,0 +1,39 @@
+package dev.gyre.core.inspection;
+
+import java.io.IOException;
+import java.lang.invoke.MethodType;
+import java.lang.reflect.Executable;
+import java.lang.reflect.Method;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+
+/** Recognizes the getters, setters and constructors that only pass the values of fields on, by their class files. */
+public final class Accessors {
+    private static final ClassValue<Map<String, List<String>>> FIELDS = new ClassValue<>() {
+        @Override
+        protected Map<String, List<String>> computeValue(Class<?> type) {
+            try (var in = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
+                return in == null
+                        ? Collections.emptyMap()
+                        : ClassFileReader.read(in.readAllBytes()).accessors();
+            } catch (IOException unreadable) {
+                return Collections.emptyMap(); // then any method may do anything
+            }
+        }
+    };
+
+    private Accessors() {}
+
+    /** Returns whether a method certainly does nothing but return this field, or assign its parameters to these, in order. */
+    public static boolean onlyAccesses(Executable code, List<String> fields) {
+        var signature = code instanceof Method method
+                ? method.getName() + descriptor(method.getReturnType(), code)
+                : "<init>" + descriptor(void.class, code);
+        return fields.equals(FIELDS.get(code.getDeclaringClass()).get(signature));
+    }
+
+    private static String descriptor(Class<?> result, Executable code) {
+        return MethodType.methodType(result, code.getParameterTypes()).toMethodDescriptorString();
+    }
+}

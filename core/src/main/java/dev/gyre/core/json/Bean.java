@@ -1,0 +1,170 @@
+package dev.gyre.core.json;
+
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.deser.BeanDeserializer;
+import com.fasterxml.jackson.databind.deser.impl.MethodProperty;
+import com.fasterxml.jackson.databind.ser.PropertyWriter;
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.gyre.core.codec.Json;
+import dev.gyre.core.inspection.Accessors;
+import dev.gyre.core.types.Footprint;
+import dev.gyre.core.types.RecordShape;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record or class whose JSON is just its fields, so that it can be stored without Jackson.
+ *
+ * @param fields the fields in the order in which Jackson assigns them
+ * @param setters the setters that do more than assign their fields, by {@link Members.Member#key}
+ * @param constructor the constructor that Jackson calls, if that is the canonical one of a record or has no parameters
+ */
+record Bean(
+        List<Members.Member> fields,
+        Map<String, Method> setters,
+        @Nullable Constructor<?> constructor) {
+    private static final ClassValue<Optional<Bean>> ALL = new ClassValue<>() {
+        @Override
+        protected Optional<Bean> computeValue(Class<?> type) {
+            try {
+                return examine(type);
+            } catch (JsonMappingException | IllegalArgumentException e) {
+                return Optional.empty(); // Jackson reports it when it is given the value
+            }
+        }
+    };
+
+    private static final ClassValue<Boolean> HAS_COMPUTING_GETTER = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            try {
+                return !writtenProperties(type).stream()
+                        .allMatch(
+                                property -> isDirect(property, Members.of(type).storedAs(property.getName())));
+            } catch (JsonMappingException e) {
+                return true;
+            }
+        }
+    };
+
+    private static final ClassValue<Boolean> HAS_COMPUTING_CONSTRUCTOR = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            var record = RecordShape.of(type);
+            return !Accessors.onlyAccesses(record.constructor(), record.names());
+        }
+    };
+
+    static Optional<Bean> of(Class<?> type) {
+        return ALL.get(type);
+    }
+
+    /** Returns whether Jackson runs code of the application to write an instance. */
+    static boolean hasComputingGetter(Class<?> type) {
+        return Members.of(type).isCustom() || HAS_COMPUTING_GETTER.get(type);
+    }
+
+    /** Returns whether the class is a record whose constructor may refuse or change its arguments. */
+    static boolean hasComputingConstructor(Class<?> type) {
+        return type.isRecord() && HAS_COMPUTING_CONSTRUCTOR.get(type);
+    }
+
+    private static List<PropertyWriter> writtenProperties(Class<?> type) throws JsonMappingException {
+        List<PropertyWriter> all = new ArrayList<>();
+        Json.MAPPER
+                .getSerializerProviderInstance()
+                .findValueSerializer(type, null)
+                .properties()
+                .forEachRemaining(all::add);
+        return all;
+    }
+
+    private static boolean isDirect(PropertyWriter property, Members.@Nullable Member field) {
+        return field != null
+                && (!(property.getMember().getMember() instanceof Method getter)
+                        || Accessors.onlyAccesses(getter, List.of(field.name())));
+    }
+
+    private static Optional<Bean> examine(Class<?> type) throws JsonMappingException {
+        if (Members.isJdk(type) || type.isHidden() || type.isArray()) {
+            return Optional.empty();
+        }
+        var members = Members.of(type);
+        var all = members.all();
+        if (!members.isComplete()
+                || members.isCustom()
+                || members.hasOwnForm()
+                || all.stream().anyMatch(field -> field.isCustom() || (type.isRecord() && field.jsonName() == null))
+                || all.stream().map(Members.Member::key).distinct().count() < all.size()
+                || !(ShapeReader.newContext(null).findRootValueDeserializer(Json.MAPPER.constructType(type))
+                        instanceof BeanDeserializer reading)) {
+            return Optional.empty();
+        }
+        var setters = new LinkedHashMap<String, Method>();
+        for (var written : writtenProperties(type)) {
+            var read = reading.findProperty(written.getName());
+            var field = members.storedAs(written.getName());
+            if (read == null) {
+                continue;
+            }
+            if (field == null || field.jsonName() == null || !hasJsonOfField(written, field)) {
+                return Optional.empty();
+            }
+            if (read instanceof MethodProperty
+                    && read.getMember().getMember() instanceof Method setter
+                    && !Accessors.onlyAccesses(setter, List.of(field.name()))) {
+                if (!setter.getParameterTypes()[0].isAssignableFrom(
+                                field.field().getType())
+                        || !Footprint.open(setter)) {
+                    return Optional.empty();
+                }
+                setters.put(field.key(), setter);
+            }
+        }
+        var fields = all.stream()
+                .sorted(Comparator.comparing((Members.Member field) -> field.jsonName() == null)
+                        .thenComparingInt(field -> ClassUtil.findSuperClasses(
+                                        field.field().getDeclaringClass(), null, true)
+                                .size())
+                        .thenComparingInt(field -> List.of(
+                                        field.field().getDeclaringClass().getDeclaredFields())
+                                .indexOf(field.field())))
+                .toList();
+        return Optional.of(new Bean(fields, setters, constructorOf(type, reading)));
+    }
+
+    /** The getter of a collection may return a copy or a view. Any other could convert its value. */
+    private static boolean hasJsonOfField(PropertyWriter written, Members.Member field) {
+        var type = field.type();
+        return isDirect(written, field)
+                || (type.isContainerType()
+                        && written.getType().isTypeOrSuperTypeOf(type.getRawClass())
+                        && type.getContentType().equals(written.getType().getContentType()));
+    }
+
+    private static @Nullable Constructor<?> constructorOf(Class<?> type, BeanDeserializer reading) {
+        var instantiator = reading.getValueInstantiator();
+        var creator = instantiator.canCreateFromObjectWith()
+                ? instantiator.getWithArgsCreator()
+                : instantiator.getDefaultCreator();
+        if (instantiator.canCreateUsingDelegate()
+                || creator == null
+                || !(creator.getMember() instanceof Constructor<?> constructor)
+                || !Footprint.open(constructor)) {
+            return null;
+        }
+        boolean isUsable = type.isRecord()
+                ? constructor.equals(RecordShape.of(type).constructor())
+                        && Members.of(type).transients().stream()
+                                .noneMatch(part -> ShapeFinder.replacesNull(part.type()))
+                : constructor.getParameterCount() == 0;
+        return isUsable ? constructor : null;
+    }
+}

@@ -1,0 +1,148 @@
+package dev.gyre.core.json;
+
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import dev.gyre.core.types.Immutability;
+import dev.gyre.core.types.RecordShape;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Method;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The layout of a {@link Bean}. */
+final class BeanLayout extends Layout {
+    /**
+     * One field.
+     *
+     * @param parameter its index in the constructor of a record
+     * @param setter a setter that has to be called
+     */
+    private record Property(
+            Members.Member member,
+            Slot slot,
+            Form.Child child,
+            long seed,
+            int parameter,
+            @Nullable Method setter,
+            String qualifiedName) {}
+
+    private final Class<?> type;
+    private final boolean isRecord;
+    private final Property[] properties;
+    private final Constructor<?> constructor;
+    private final boolean hasComputingConstructor;
+    private final boolean hasSetters;
+
+    /** The arguments of the constructor, of which those for ignored components stay. */
+    private final @Nullable Object[] defaults;
+
+    BeanLayout(Form form, Class<?> type, Bean bean, List<Slot> slots) {
+        super(form, !type.isRecord() && Members.of(type).hasIdentity());
+        this.type = type;
+        isRecord = type.isRecord();
+        constructor = Objects.requireNonNull(bean.constructor());
+        hasComputingConstructor = Bean.hasComputingConstructor(type);
+        hasSetters = !bean.setters().isEmpty();
+        defaults = Arrays.stream(constructor.getParameterTypes())
+                .map(parameter -> parameter.isPrimitive() ? ClassUtil.defaultValue(parameter) : null)
+                .toArray();
+        properties = new Property[slots.size()];
+        for (int i = 0; i < properties.length; i++) {
+            var field = bean.fields().get(i);
+            properties[i] = new Property(
+                    field,
+                    slots.get(i),
+                    form.children().get(i),
+                    Digest.ofText(field.key()),
+                    isRecord ? RecordShape.of(type).names().indexOf(field.name()) : -1,
+                    bean.setters().get(field.key()),
+                    FieldSurvey.qualifiedName(type, field));
+        }
+    }
+
+    @Override
+    long write(Object value, BinaryWriter writer) throws IOException {
+        writer.size.addObject();
+        int mutableObjects = writer.mutableObjects();
+        long hash = 0;
+        for (var property : properties) {
+            var content = property.member.get(value);
+            long one = writer.write(content, property.slot);
+            if (content != null) {
+                hash += Digest.mix(property.seed, one);
+            } else if (property.child.nulls() == Form.Nulls.REFUSED) {
+                throw new IOException(property.qualifiedName + " is null, but is not marked @Nullable");
+            } else if (isRecord) {
+                writer.nulls.add(property.qualifiedName);
+            }
+        }
+        if (hasComputingConstructor && writer.mutableObjects() == mutableObjects) {
+            requireSameAfterConstruction(value);
+        } else if (hasComputingConstructor || hasSetters) {
+            writer.suspect(type.getName()); // that code must not be given the state's own mutable objects
+        }
+        return Digest.mix(seed, hash);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a shortcut
+    private void requireSameAfterConstruction(Object record) throws IOException {
+        var arguments = defaults.clone();
+        for (var property : properties) {
+            arguments[property.parameter] = property.member.get(record);
+        }
+        var copy = Creation.construct(constructor, arguments);
+        for (var property : properties) {
+            var given = arguments[property.parameter];
+            var kept = property.member.get(copy);
+            boolean isSame = given == kept
+                    || (property.slot.type.isPrimitive()
+                            ? Objects.equals(given, kept)
+                            : Comparison.between(given, kept).isEmpty());
+            if (!isSame) {
+                throw new IOException("the constructor changes " + property.qualifiedName);
+            }
+        }
+    }
+
+    @Override
+    Object read(BinaryReader reader) throws IOException {
+        if (isRecord) {
+            var arguments = defaults.clone();
+            for (var property : properties) {
+                arguments[property.parameter] = reader.read();
+            }
+            return Creation.construct(constructor, arguments);
+        }
+        var object = Creation.construct(constructor, defaults);
+        for (var property : properties) {
+            int sharedObjects = reader.sharedObjects();
+            var value = reader.read();
+            if (property.setter != null && value != null) {
+                call(property.setter, object, value);
+                if (reader.sharedObjects() == sharedObjects && mayStay(property.member.get(object), value)) {
+                    continue;
+                }
+            }
+            property.member.set(object, value);
+        }
+        return object;
+    }
+
+    /** A setter's own copy of a container stays if it is exact, because a transient field may refer to it. */
+    private static boolean mayStay(@Nullable Object assigned, Object value) {
+        return Immutability.is(value.getClass())
+                || (ClassUtil.classOf(assigned) == value.getClass()
+                        && Comparison.between(value, assigned).isEmpty());
+    }
+
+    private void call(Method setter, Object object, Object value) {
+        try {
+            setter.invoke(object, value);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException(
+                    type.getName() + "." + setter.getName() + " threw " + ClassUtil.getRootCause(e), e);
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package dev.gyre.core.json;
+
+import com.fasterxml.jackson.databind.JavaType;
+import dev.gyre.core.codec.EncodedState;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The binary encoding of a state. A snapshot is a {@link Schema} and a section with the root's value.
+ *
+ * <p>The JSON encoding defines what a state may contain and how a program may change. This one is a faster way to the same results,
+ * and defers to it wherever that is not evident:
+ *
+ * <ul>
+ *   <li>A value that only Jackson understands is embedded as JSON. If that does not work either, the caller writes the whole state
+ *       as JSON, which also explains a refusal.
+ *   <li>A snapshot with a form that this program would not write is converted by the {@link Transcoder}, and read as JSON.
+ * </ul>
+ *
+ * <p>Values are taken from fields and put into fields, so only a constructor, a setter or the ordering of mutable elements can
+ * change one. A snapshot is read back only if it involves such code. Thread-safe.
+ */
+final class BinaryCodec {
+    private final Layouts layouts;
+    private final Slot root;
+    private final Shape freezables;
+    private final boolean hasTemplate;
+
+    BinaryCodec(JavaType type, Catalog catalog, Shape freezables, boolean hasTemplate) {
+        layouts = new Layouts(catalog);
+        root = layouts.slot(type);
+        this.freezables = freezables;
+        this.hasTemplate = hasTemplate;
+    }
+
+    /**
+     * Writes a state. Any exception means that it has no binary encoding.
+     *
+     * @param typeName the name of its record
+     */
+    EncodedState encode(Object state, String typeName) throws IOException {
+        var writer = new BinaryWriter(layouts, new BlockOutput(true));
+        var summary = write(state, writer);
+        return new Encoded(writer, writer.schema(typeName, freezables, hasTemplate), summary);
+    }
+
+    EncodedState.Summary summarize(Object state) throws IOException {
+        return write(state, new BinaryWriter(layouts, new BlockOutput(false)));
+    }
+
+    private EncodedState.Summary write(Object state, BinaryWriter writer) throws IOException {
+        long hash = writer.write(state, root);
+        return new EncodedState.Summary(EncodedState.Size.of(writer.size), hash, EncodedState.BINARY_HASH);
+    }
+
+    /** Returns the state; or empty, without reading anything, if the program has changed. */
+    Optional<Object> decode(Schema schema, BlockInput values) throws IOException {
+        var matching = layouts.matching(schema);
+        if (matching.isEmpty()
+                || !schema.freezables().equals(freezables)
+                || !schema.forms().getFirst().declared().equals(root.name)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Objects.requireNonNull(new BinaryReader(values, schema, matching.get()).read()));
+        } catch (IllegalArgumentException | UncheckedIOException e) {
+            throw e;
+        } catch (RuntimeException e) { // comparators and hash codes of the application run here
+            throw new IllegalArgumentException("the snapshot cannot be read as a " + root.name + ": " + e, e);
+        }
+    }
+
+    private final class Encoded implements EncodedState {
+        private final Schema schema;
+        private final byte[] head;
+        private final BlockOutput values;
+        private final Summary summary;
+        private final List<Layout> used;
+        private final List<String> suspects;
+        private final int references;
+
+        Encoded(BinaryWriter writer, Schema schema, Summary summary) throws IOException {
+            this.schema = schema;
+            this.summary = summary;
+            head = schema.toBytes();
+            values = writer.out;
+            used = writer.used();
+            suspects = writer.suspects();
+            references = writer.references();
+        }
+
+        @Override
+        public Summary summary() {
+            return summary;
+        }
+
+        @Override
+        public long length() {
+            return head.length + values.storedBytes();
+        }
+
+        @Override
+        public void writeTo(OutputStream out) throws IOException {
+            out.write(head);
+            values.writeTo(out);
+        }
+
+        @Override
+        public Optional<String> obstacle() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void verify() throws IOException {
+            if (suspects.isEmpty()) {
+                return;
+            }
+            var writer = new BinaryWriter(layouts, new BlockOutput(false));
+            long hash;
+            try {
+                hash = writer.write(new BinaryReader(values.toInput(), schema, used).read(), root);
+            } catch (IOException | RuntimeException e) { // code of the application runs here
+                throw new IOException(StateCodec.refusal(root.raw, StateCodec.reasonOf(e)), e);
+            }
+            var again = writer.schema(schema.type(), freezables, hasTemplate);
+            if (hash != summary.hash()
+                    || writer.references() != references
+                    || !comparatorsOf(again).equals(comparatorsOf(schema))) {
+                throw new IOException(StateCodec.refusal(
+                        root.raw,
+                        "a value would come back changed, by a constructor, a setter or the order of the elements of "
+                                + String.join(" or ", suspects) + ". StateCodec.encode names the value"));
+            }
+        }
+
+        private static List<String> comparatorsOf(Schema schema) {
+            return schema.forms().stream()
+                    .flatMap(form -> Stream.ofNullable(form.comparator()))
+                    .sorted()
+                    .distinct()
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,87 @@
+package dev.gyre.core.json;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.ConcurrentModificationException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The layout of a collection, a map or an array of objects. */
+final class ContainerLayout extends Layout {
+    private final Container container;
+    private final @Nullable Comparator<?> comparator;
+    private final @Nullable Slot keys;
+    private final Slot items;
+
+    ContainerLayout(
+            Form form, Container container, @Nullable Comparator<?> comparator, @Nullable Slot keys, Slot items) {
+        super(form, container.isMutable());
+        this.container = container;
+        this.comparator = comparator;
+        this.keys = keys;
+        this.items = items;
+    }
+
+    @Override
+    long write(Object value, BinaryWriter writer) throws IOException {
+        var all = Objects.requireNonNull(Contents.itemsOf(value));
+        int count = all.size();
+        writer.size.addContainer(count);
+        writer.out.writeUnsigned(Objects.requireNonNullElse(Contents.unusualCapacity(value, count), 0));
+        writer.out.writeUnsigned(count);
+        int mutableObjects = writer.mutableObjects();
+        boolean isOrdered = container.behavior() != Container.Behavior.HASHED;
+        long hash = 0;
+        int written = 0;
+        for (var item : all) {
+            long one = keys == null ? writer.write(item, items) : writeEntry((Map.Entry<?, ?>) item, keys, writer);
+            hash = isOrdered ? Digest.mix(hash, one) : hash + Digest.mix(count, one);
+            written++;
+        }
+        if (written != count) {
+            throw new ConcurrentModificationException("a " + form.declared() + " has changed while it was written");
+        }
+        if (keys == null
+                && container.behavior() != Container.Behavior.SEQUENCE
+                && writer.mutableObjects() != mutableObjects) {
+            writer.suspect(form.declared()); // an element may have changed since it was hashed or sorted
+        }
+        return Digest.mix(hash, count);
+    }
+
+    private long writeEntry(Map.Entry<?, ?> entry, Slot keySlot, BinaryWriter writer) throws IOException {
+        var key = entry.getKey();
+        if (key == null || Part.classOf(key) != keySlot.raw) {
+            throw new IOException("a " + form.declared() + " has the key " + Trail.abridge(String.valueOf(key)));
+        }
+        return Digest.mix(writer.write(key, keySlot), writer.write(entry.getValue(), items));
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // the comparator and the map have had these items before
+    Object read(BinaryReader reader) throws IOException {
+        int capacity = reader.in.readIndex(Integer.MAX_VALUE);
+        int count = reader.in.readCount();
+        List<@Nullable Object> all = new ArrayList<>();
+        var recipe = new Container.Recipe(
+                all,
+                (Comparator<Object>) comparator,
+                capacity == 0 ? Contents.usualCapacity(count) : capacity,
+                (keys == null ? items : keys).raw);
+        if (keys != null && container.isMutable()) {
+            var map =
+                    (Map<@Nullable Object, @Nullable Object>) container.build().apply(recipe);
+            for (int i = 0; i < count; i++) {
+                map.put(reader.read(), reader.read());
+            }
+            return map;
+        }
+        for (int i = 0; i < count; i++) {
+            all.add(keys == null ? reader.read() : Contents.entry(reader.read(), reader.read()));
+        }
+        return container.build().apply(recipe);
+    }
+}

@@ -1,0 +1,106 @@
+package dev.gyre.core.json;
+
+import dev.gyre.core.types.Immutability;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The code that writes and reads the values of one {@link Form}. Immutable. */
+abstract class Layout {
+    final Form form;
+
+    /** Whether it matters if two references lead to the same value. */
+    final boolean hasIdentity;
+
+    /** Tells the classes in a slot apart in a hash, but lets a class be renamed if no snapshot names it. */
+    final long seed;
+
+    Layout(Form form, boolean hasIdentity) {
+        this.form = form;
+        this.hasIdentity = hasIdentity;
+        seed = Digest.ofText(form.isImplied() ? Objects.requireNonNullElse(form.typeName(), "") : form.name());
+    }
+
+    /** Writes what follows the tag, adds it to the writer's size, and returns its hash. */
+    abstract long write(Object value, BinaryWriter writer) throws IOException;
+
+    abstract @Nullable Object read(BinaryReader reader) throws IOException;
+
+    static final class OfScalar extends Layout {
+        private final Scalar.Writing<Object> writing;
+        private final Scalar.Reading<?> reading;
+
+        OfScalar(Form form, Scalar scalar) {
+            super(form, !Immutability.isScalar(scalar.type()));
+            writing = scalar.writing();
+            reading = scalar.reading();
+        }
+
+        @Override
+        long write(Object value, BinaryWriter writer) {
+            writer.size.addLeaf(value);
+            return Digest.mix(seed, writing.write(writer.out, value));
+        }
+
+        @Override
+        Object read(BinaryReader reader) throws IOException {
+            return reading.read(reader.in);
+        }
+    }
+
+    static final class OfEnum extends Layout {
+        private final Object[] constants;
+        private final long[] hashes;
+
+        OfEnum(Form form, Class<?> type) {
+            super(form, false);
+            constants = type.getEnumConstants();
+            hashes = form.constants().stream().mapToLong(Digest::ofText).toArray();
+        }
+
+        @Override
+        @SuppressWarnings("EnumOrdinal") // the form lists the constants
+        long write(Object value, BinaryWriter writer) {
+            int index = ((Enum<?>) value).ordinal();
+            writer.size.addLeaf(value);
+            writer.out.writeUnsigned(index);
+            return Digest.mix(seed, hashes[index]);
+        }
+
+        @Override
+        Object read(BinaryReader reader) throws IOException {
+            return constants[reader.in.readIndex(constants.length)];
+        }
+    }
+
+    static final class OfWrapper extends Layout {
+        private final Wrapper wrapper;
+        private final Slot content;
+
+        OfWrapper(Slot slot, Wrapper wrapper, Slot content) {
+            super(
+                    Form.of(
+                            Form.Encoding.WRAPPER,
+                            slot,
+                            wrapper.name(),
+                            slot.raw == wrapper.type(),
+                            List.of(new Form.Child("", content.name, false, Form.Nulls.PLAIN))),
+                    wrapper.equals(Wrapper.REFERENCE));
+            this.wrapper = wrapper;
+            this.content = content;
+        }
+
+        @Override
+        long write(Object value, BinaryWriter writer) throws IOException {
+            writer.size.addObject();
+            long hash = writer.write(Wrapper.contentOf(value), content);
+            return wrapper.isView() ? hash : Digest.mix(seed, hash);
+        }
+
+        @Override
+        Object read(BinaryReader reader) throws IOException {
+            return wrapper.wrap().apply(reader.read());
+        }
+    }
+}
