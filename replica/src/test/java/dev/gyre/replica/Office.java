@@ -36,6 +36,9 @@ class Office implements Machine<Office.Command, Office.Reply> {
     boolean isLeased;
     long noise;
 
+    /** The count as a text, which can be found in a backup without decoding it. */
+    String label = "count=0;";
+
     /** Learns the index of every count that this replica applies. */
     transient BiConsumer<Long, Counted> auditor = (index, counted) -> {};
 
@@ -50,6 +53,7 @@ class Office implements Machine<Office.Command, Office.Reply> {
             case Count(int id) -> {
                 noise ^= context.random().nextLong() + context.time().toNanos();
                 var counted = new Counted(id, ++count);
+                label = "count=" + count + ";";
                 context.publish("count", counted);
                 auditor.accept(context.index(), counted);
                 yield counted;

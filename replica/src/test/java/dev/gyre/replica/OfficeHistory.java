@@ -2,11 +2,15 @@ package dev.gyre.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.raft.core.RoleName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.LongSupplier;
 
 /**
  * What has happened in one group of an {@link OfficeRun}, and the checks of it. The replicas report every count that they
@@ -22,11 +26,39 @@ final class OfficeHistory {
     private final NavigableMap<Integer, Long> indexesById = new TreeMap<>();
     private final NavigableMap<Long, List<Long>> tokensByTerm = new TreeMap<>();
     private final List<Holding> holdings = new ArrayList<>();
+    private final SortedSet<Long> numbers = new TreeSet<>();
+    private final LeaderTasks tasks;
+
+    /** The checks that have failed within a machine, whose replica would take them for the machine's own mistakes. */
+    private final List<AssertionError> violations = new ArrayList<>();
 
     /** The highest index that a client has seen. */
     private long seenIndex;
 
     private int countInBackup = -1;
+
+    OfficeHistory(LongSupplier virtualNanos) {
+        tasks = new LeaderTasks(virtualNanos);
+    }
+
+    /** Follows the leadership of a replica, and gives it a leader's task. */
+    void observe(ReplicaService<?, ?, ?> replica) {
+        tasks.addTo(replica);
+        replica.onLeadership(token -> token.ifPresent(value -> {
+            numbers.add(replica.raft().groupNumber());
+            assertThat(numbers)
+                    .as("the numbers under which the group has been founded")
+                    .hasSize(1);
+            var leadership = replica.raft().status().core().leadership();
+            if (leadership.role() == RoleName.LEADER) {
+                announced(leadership.term(), value);
+            }
+        }));
+    }
+
+    LeaderTasks tasks() {
+        return tasks;
+    }
 
     static boolean isAfterRestore(long index) {
         return index >= RESTORED_INDEX;
@@ -61,6 +93,21 @@ final class OfficeHistory {
     }
 
     void applied(long index, Office.Counted counted) {
+        try {
+            checkApplied(index, counted);
+        } catch (AssertionError violation) {
+            violations.add(violation);
+            throw violation;
+        }
+    }
+
+    void requireNoViolation() {
+        if (!violations.isEmpty()) {
+            throw violations.getFirst();
+        }
+    }
+
+    private void checkApplied(long index, Office.Counted counted) {
         assertThat(applied.computeIfAbsent(index, first -> counted))
                 .as("the command at index %d at another replica", index)
                 .isEqualTo(counted);
@@ -106,7 +153,7 @@ final class OfficeHistory {
     }
 
     /** A leader gets a further token in the same term after a rollback. */
-    void announced(long term, long token) {
+    private void announced(long term, long token) {
         tokensByTerm.computeIfAbsent(term, first -> new ArrayList<>()).add(token);
         assertThat(tokensByTerm.values().stream().flatMap(List::stream).toList())
                 .as("the fencing tokens by term, %s", tokensByTerm)

@@ -196,6 +196,9 @@ final class OfficeLoad {
     void requireService() {
         if (world.restores() && !isRestored) {
             run.after(RETRY_DELAY, this::requireService);
+        } else if (history.tasks().running().isEmpty()) {
+            lastFailure = "no leader's task runs";
+            run.after(RETRY_DELAY, this::requireService);
         } else {
             persist(() -> acquire(reader, Office.LEASE), granted -> isServing = true);
         }
@@ -206,6 +209,7 @@ final class OfficeLoad {
     }
 
     void check() {
+        history.requireNoViolation();
         assertThat(isRestored)
                 .as("the backup has been restored; %s", lastFailure)
                 .isEqualTo(world.restores());
@@ -229,6 +233,9 @@ final class OfficeLoad {
         });
         if (history.leaders() > 1) {
             exercised.add("the leader changes");
+        }
+        if (history.tasks().expiries() > 0) {
+            exercised.add("a leader's task is ended by its deadline");
         }
         if (history.holders() > 1) {
             exercised.add("the lease changes hands");

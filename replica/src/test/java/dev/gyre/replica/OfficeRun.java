@@ -10,7 +10,6 @@ import dev.gyre.core.simulation.Letter;
 import dev.gyre.core.simulation.SimulatedNetwork;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationRun;
-import dev.gyre.raft.core.RoleName;
 import dev.gyre.replica.wire.Answer;
 import dev.gyre.replica.wire.Wire;
 import dev.gyre.testsupport.FaultMix;
@@ -27,6 +26,7 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
 /** One simulated run of {@link Office}s under every fault. The seed chooses the {@link World}. */
@@ -44,7 +44,7 @@ final class OfficeRun {
      * @param hasMistakes whether some commands throw
      */
     record World(List<String> groups, boolean isOnDisk, boolean isPatient, boolean restores, boolean hasMistakes) {
-        private static final Pattern COUNT = Pattern.compile("\"count\":\\D*(\\d+)");
+        private static final Pattern COUNT = Pattern.compile("count=(\\d+);");
 
         static World of(long seed, boolean hasLongOutage) {
             var random = new SplittableRandom(seed);
@@ -78,6 +78,8 @@ final class OfficeRun {
     private final SortedMap<String, SortedMap<String, DiskOffice.Disk>> disksOfNodes = new TreeMap<>();
     private final SortedSet<String> exercised = new TreeSet<>();
 
+    private LongSupplier clock = () -> 0;
+
     OfficeRun(long seed) {
         this(seed, Optional.empty());
     }
@@ -107,7 +109,7 @@ final class OfficeRun {
     }
 
     private OfficeHistory history(String group) {
-        return histories.computeIfAbsent(group, name -> new OfficeHistory());
+        return histories.computeIfAbsent(group, name -> new OfficeHistory(() -> clock.getAsLong()));
     }
 
     private ReplicaService<?, ?, ?> replicas(NodeContext<ReplicaProtocol, Runnable> node) {
@@ -117,12 +119,7 @@ final class OfficeRun {
         var main = new ReplicaService<>(node, spec(node, Wire.MAIN));
         for (var group : world.groups()) {
             var replica = group.equals(Wire.MAIN) ? main : main.addGroup(group, spec(node, group));
-            replica.onLeadership(token -> token.ifPresent(value -> {
-                var leadership = replica.raft().status().core().leadership();
-                if (leadership.role() == RoleName.LEADER) {
-                    history(group).announced(leadership.term(), value);
-                }
-            }));
+            history(group).observe(replica);
         }
         return main;
     }
@@ -145,6 +142,7 @@ final class OfficeRun {
     }
 
     private void play(SimulationRun<ReplicaProtocol> run) {
+        clock = run::nowNanos;
         var loads = world.groups().stream()
                 .map(group -> new OfficeLoad(run, group, world, history(group), exercised))
                 .toList();

@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs an {@link OfficeRun} for many seeds. In each, a command applies once and in its client's order, a watch has no gaps,
- * indexes and fencing tokens only rise, a restore yields the state of its backup, and every group serves again.
+ * indexes and fencing tokens only rise, at most one leader's task runs,
+ * a restore yields the state of its backup, and every group serves again.
  */
 class ReplicaSweepTest {
     private static final Seeds SEEDS = Seeds.of(20, 500).pinned(134, 1442, 6513, 8620, 9775);
@@ -35,6 +36,7 @@ class ReplicaSweepTest {
                             "a client gives up",
                             "a retry is answered from its session",
                             "the leader changes",
+                            "a leader's task is ended by its deadline",
                             "the lease changes hands",
                             "a checkpoint is installed",
                             "a node has several groups",
