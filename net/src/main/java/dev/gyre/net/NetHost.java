@@ -34,10 +34,6 @@ import org.slf4j.LoggerFactory;
 @Internal
 public final class NetHost implements NetworkHost {
     private static final int EXIT_MISUSE = 2;
-    private static final String TRAINING_REQUESTS_PROPERTY = TRAINING_PROPERTY + ".requests";
-
-    /** Enough for the optimizing compiler to reach the methods on the path of a request. */
-    private static final String DEFAULT_TRAINING_REQUESTS = "100000";
 
     private static final Logger log = LoggerFactory.getLogger(NetHost.class);
 
@@ -92,8 +88,9 @@ public final class NetHost implements NetworkHost {
     private static <M, S> int train(
             Class<M> payloads, ServiceFactory<M, S> factory, List<String> serviceArguments, Path file) {
         var requests = TrainingRequests.read(file, PayloadTypes.of(payloads).requireWire());
-        Function<List<String>, TrainingRun.Server> starter = flags -> {
-            var parser = new SettingsParser(new Configuration(Configuration.Kind.NODE, flags, Map.of(), Set.of()));
+        Function<TrainingRun.Placement, TrainingRun.Server> starter = placement -> {
+            var parser = new SettingsParser(
+                    new Configuration(Configuration.Kind.NODE, placement.flags(), Map.of(), Set.of()));
             var node = start(parser.settings().withArguments(serviceArguments), parser.options(), payloads, factory);
             return new TrainingRun.Server(node.address(), node.httpAddress().orElseThrow(), node::close);
         };
@@ -102,7 +99,7 @@ public final class NetHost implements NetworkHost {
             return new TrainingRun.Client<M>(client::call, client::close);
         });
         try {
-            System.out.println("the training run has served " + run.run(trainingRequests()) + " requests");
+            System.out.println("the training run has served " + run.run(TrainingRun.requestCount()) + " requests");
             return StdioHost.EXIT_OK;
         } catch (IOException | IllegalStateException e) {
             log.error("the training run has failed: {}", e.toString());
@@ -110,15 +107,6 @@ public final class NetHost implements NetworkHost {
             Thread.currentThread().interrupt();
         }
         return StdioHost.EXIT_FAILED;
-    }
-
-    private static int trainingRequests() {
-        var count = System.getProperty(TRAINING_REQUESTS_PROPERTY, DEFAULT_TRAINING_REQUESTS);
-        if (!count.matches("[1-9]\\d{0,8}")) {
-            throw new IllegalArgumentException(
-                    TRAINING_REQUESTS_PROPERTY + " must be a positive whole number, but was \"" + count + "\"");
-        }
-        return Integer.parseInt(count);
     }
 
     private static <M, S> NetNode<M, S> start(

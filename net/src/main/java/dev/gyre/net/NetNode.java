@@ -11,6 +11,7 @@ import dev.gyre.core.config.Help;
 import dev.gyre.core.config.InvalidSetting;
 import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.host.NodeRuntime;
+import dev.gyre.net.training.AotCache;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
@@ -91,8 +92,8 @@ public final class NetNode<M, S> implements AutoCloseable {
      * @throws IllegalArgumentException if the settings, the options, the files that they name or {@code payloads} are
      *     unusable. This includes listening at an address that other machines can reach with neither
      *     {@linkplain NetSettings#securedBy TLS} nor {@link NetSettings#insecure()}.
-     * @throws IllegalStateException if Netty is older than 4.2.7, a port cannot be bound, or the factory throws; its
-     *     exception is the cause
+     * @throws IllegalStateException if Netty is older than 4.2.7, a port cannot be bound, the JVM's AOT cache was
+     *     trained with other jars, or the factory throws; its exception is then the cause
      */
     public static <M, S> NetNode<M, S> start(
             NetSettings settings, NetOptions options, Class<M> payloads, ServiceFactory<M, S> factory) {
@@ -113,6 +114,7 @@ public final class NetNode<M, S> implements AutoCloseable {
     /** Starts a node whose flags have already been applied to its settings and options. */
     static <M, S> NetNode<M, S> launch(
             NetSettings settings, NetOptions options, Class<M> payloads, ServiceFactory<M, S> factory) {
+        AotCache.checkThisProcess();
         NettyVersion.check();
         var types = PayloadTypes.of(payloads).requireWire();
         return new NetNode<>(NodeRuntime.start(settings, options, types, factory), settings.stopTimeout());

@@ -1,7 +1,11 @@
 package dev.gyre.net.training;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.config.CommandLine;
+import dev.gyre.core.config.Configuration;
+import dev.gyre.core.host.NetworkHost;
 import dev.gyre.net.Address;
+import dev.gyre.net.NetSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -11,6 +15,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +43,37 @@ public final class TrainingRun<M> {
     /** A Java client, with the action that closes it. */
     public record Client<M>(BiFunction<M, Duration, CompletableFuture<Outcome<M>>> call, Runnable close) {}
 
+    /** The id, addresses and folder of one node of the run. */
+    public record Placement(String id, String listen, String http, String peers, Path folder) {
+        /** Returns the flags of a host. */
+        public List<String> flags() {
+            return List.of(
+                    "--node=" + id,
+                    "--listen=" + listen,
+                    "--http=" + http,
+                    "--peers=" + peers,
+                    "--cluster=" + folder.getFileName(),
+                    "--data-dir=" + folder);
+        }
+
+        /** Returns the settings of an embedded node, to which the environment of the process adds nothing. */
+        public NetSettings settings() {
+            var nothing = new Configuration(Configuration.Kind.EMBEDDED, List.of(), Map.of(), Set.of());
+            return NetSettings.of(id)
+                    .listeningAt(listen)
+                    .httpAt(http)
+                    .withPeers(peers)
+                    .inCluster(folder.getFileName().toString())
+                    .dataIn(folder)
+                    .withArguments(new CommandLine(nothing));
+        }
+    }
+
+    private static final String COUNT_PROPERTY = NetworkHost.TRAINING_PROPERTY + ".requests";
+
+    /** Enough for the optimizing compiler to reach the methods on the path of a request. */
+    private static final String DEFAULT_COUNT = "100000";
+
     private static final int NODES = 3;
     private static final String LOOPBACK = "127.0.0.1";
 
@@ -53,32 +90,45 @@ public final class TrainingRun<M> {
     /** Single requests and batches take different paths through a node. */
     private static final List<Phase> PHASES = List.of(new Phase(1, 0.05), new Phase(16, 0.35), new Phase(256, 0.6));
 
-    /** Together 80 MiB, which is more log than Raft keeps by default before it takes a snapshot. */
+    /** Together 80 MiB, which is more log than Raft keeps by default before it takes a snapshot. Replicas lower that limit instead. */
     private static final int LARGE_REQUESTS = 320;
 
     private static final int LARGE_TEXT_LENGTH = 256 << 10;
     private static final int LARGE_DEPTH = 4;
 
     private final TrainingRequests<M> requests;
-    private final Function<List<String>, Server> starter;
+    private final Function<Placement, Server> starter;
     private final Function<String, Client<M>> connector;
     private final List<Server> nodes = new ArrayList<>();
     private final AtomicLong served = new AtomicLong();
     private final AtomicReference<Outcome<M>> lastFailure = new AtomicReference<>();
+    private volatile boolean hasTimedOut;
 
     /**
      * Prepares a run.
      *
-     * @param starter starts a node with the given flags of the host
+     * @param starter starts a node
      * @param connector creates a client of the given addresses
      */
     public TrainingRun(
-            TrainingRequests<M> requests,
-            Function<List<String>, Server> starter,
-            Function<String, Client<M>> connector) {
+            TrainingRequests<M> requests, Function<Placement, Server> starter, Function<String, Client<M>> connector) {
         this.requests = requests;
         this.starter = starter;
         this.connector = connector;
+    }
+
+    /**
+     * Returns the number of requests that the system properties ask for.
+     *
+     * @throws IllegalArgumentException if it is not a positive number
+     */
+    public static int requestCount() {
+        var count = System.getProperty(COUNT_PROPERTY, DEFAULT_COUNT);
+        if (!count.matches("[1-9]\\d{0,8}")) {
+            throw new IllegalArgumentException(
+                    COUNT_PROPERTY + " must be a positive whole number, but was \"" + count + "\"");
+        }
+        return Integer.parseInt(count);
     }
 
     /**
@@ -86,38 +136,39 @@ public final class TrainingRun<M> {
      *
      * @param count how many requests of ordinary size to send. A count, unlike a time, gives equal profiles on a busy
      *     machine
-     * @throws IllegalStateException if a node cannot start or does not become ready, or no request succeeds
+     * @throws IllegalStateException if a node cannot start or does not become ready, a request times out, or none
+     *     succeeds
      */
     public long run(int count) throws IOException, InterruptedException {
         var folder = Files.createTempDirectory("gyre-training-");
         try {
-            rehearse(flagsOfNodes(folder), count);
+            rehearse(place(folder), count);
         } finally {
             nodes.forEach(node -> node.stop().run());
             delete(folder);
         }
-        if (served.get() == 0) {
+        if (served.get() == 0 && !requests.isEmpty()) {
             throw new IllegalStateException("no request succeeded; the last outcome was " + lastFailure.get());
         }
         return served.get();
     }
 
-    private void rehearse(List<List<String>> flags, int count) throws IOException, InterruptedException {
-        flags.forEach(each -> nodes.add(starter.apply(each)));
+    private void rehearse(List<Placement> placements, int count) throws IOException, InterruptedException {
+        placements.forEach(each -> nodes.add(starter.apply(each)));
         awaitReady();
         for (var node : nodes) {
             PlainClient.exchange(node.address(), requests.lines(2, TEXT_LENGTH), TIMEOUT);
         }
         var ordinary = requests.payloads(KEYS, TEXT_LENGTH);
         for (int i = 0; i < NODES; i++) {
-            if (i == 1) {
+            if (i == 1 && requests.areMessages()) {
                 send(requests.payloadsWithText(LARGE_DEPTH, LARGE_TEXT_LENGTH), LARGE_DEPTH, LARGE_REQUESTS);
             }
             for (var phase : PHASES) {
                 send(ordinary, phase.depth(), (int) Math.ceil(phase.share() * count / NODES));
             }
             nodes.get(i).stop().run();
-            nodes.set(i, starter.apply(flags.get(i)));
+            nodes.set(i, starter.apply(placements.get(i)));
             awaitReady();
         }
         for (var path : List.of("/status", "/metrics")) {
@@ -125,20 +176,15 @@ public final class TrainingRun<M> {
         }
     }
 
-    private static List<List<String>> flagsOfNodes(Path folder) throws IOException {
+    private static List<Placement> place(Path folder) throws IOException {
         // All ports are chosen together: for port 0, a node could get the port of one that has not started yet.
         var ports = freePorts(2 * NODES);
         var peers = IntStream.range(0, NODES)
                 .mapToObj(i -> "n" + i + "=" + LOOPBACK + ":" + ports.get(i))
                 .collect(Collectors.joining(","));
         return IntStream.range(0, NODES)
-                .mapToObj(i -> List.of(
-                        "--node=n" + i,
-                        "--listen=" + LOOPBACK + ":" + ports.get(i),
-                        "--http=" + LOOPBACK + ":" + ports.get(NODES + i),
-                        "--peers=" + peers,
-                        "--cluster=" + folder.getFileName(),
-                        "--data-dir=" + folder))
+                .mapToObj(i -> new Placement(
+                        "n" + i, LOOPBACK + ":" + ports.get(i), LOOPBACK + ":" + ports.get(NODES + i), peers, folder))
                 .toList();
     }
 
@@ -175,16 +221,24 @@ public final class TrainingRun<M> {
         var slots = new Semaphore(depth);
         var client = connector.apply(addresses);
         try {
-            for (int i = 0; i < count && !turn.isEmpty(); i++) {
+            for (int i = 0; i < count && !turn.isEmpty() && !hasTimedOut; i++) {
                 slots.acquire();
+                long start = System.nanoTime();
                 var unused = client.call()
                         .apply(turn.get(i % turn.size()), TIMEOUT)
                         .thenAccept(outcome -> {
                             count(outcome);
+                            if (!(outcome instanceof Outcome.Ok) && System.nanoTime() - start >= TIMEOUT.toNanos()) {
+                                hasTimedOut = true;
+                            }
                             slots.release();
                         });
             }
             slots.acquire(depth);
+            if (hasTimedOut) {
+                throw new IllegalStateException(
+                        "the nodes have stopped serving; the last outcome was " + lastFailure.get());
+            }
         } finally {
             client.close().run();
         }

@@ -1,0 +1,132 @@
+package dev.gyre.net.training;
+
+import dev.gyre.core.NodeProblem;
+import dev.gyre.core.Problem;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The check that the JVM's AOT cache belongs to the jars of this process. JDK 25 does not notice that a jar has changed,
+ * and runs the old classes from the cache.
+ *
+ * <p>A process that builds a cache lists the checksums of its jars in a file beside it, and a process that uses the
+ * cache refuses to start a node if one differs. Without that list, only the times of the files can be compared. Copying
+ * changes those, so they yield a warning.
+ */
+public final class AotCache {
+    private static final Logger log = LoggerFactory.getLogger(AotCache.class);
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    private static boolean isChecked;
+
+    private final Path cache;
+    private final Path list;
+    private final List<Path> jars;
+
+    AotCache(Path cache, List<Path> jars) {
+        this.cache = cache;
+        this.list = Path.of(cache + ".jars");
+        this.jars = jars;
+    }
+
+    /**
+     * Records or checks the jars, if this JVM builds or uses a cache. After it has succeeded once, it does nothing.
+     *
+     * @throws IllegalStateException if the cache was trained with other jars, or their list cannot be written or read
+     */
+    public static synchronized void checkThisProcess() {
+        if (isChecked) {
+            return;
+        }
+        var built = namedBy("-XX:AOTCacheOutput=");
+        // A JVM that has rejected its cache shares no classes at all.
+        boolean isSharing = System.getProperty("java.vm.info", "").contains("sharing");
+        var used = namedBy("-XX:AOTCache=");
+        try {
+            if (built.isPresent()) {
+                built.get().recordJars();
+            } else if (used.isPresent() && isSharing) {
+                used.get().check().ifPresent(warning -> log.warn("{}", warning));
+            }
+        } catch (IOException e) {
+            throw new IllegalStateException("the jars of the AOT cache cannot be listed: " + e, e);
+        }
+        isChecked = true;
+    }
+
+    private static Optional<AotCache> namedBy(String option) {
+        return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(argument -> argument.startsWith(option))
+                .reduce((earlier, later) -> later)
+                .map(argument ->
+                        new AotCache(Path.of(argument.substring(option.length())), ProgramJars.ofThisProcess()));
+    }
+
+    void recordJars() throws IOException {
+        // The JVM replaces the cache only when it exits. If it is killed, the new list must not vouch for the old
+        // cache.
+        if (Files.isRegularFile(cache)) {
+            Files.delete(cache);
+        }
+        var lines = new ArrayList<String>();
+        for (var jar : jars) {
+            lines.add(checksum(jar) + " " + jar.getFileName());
+        }
+        Files.write(list, lines);
+    }
+
+    /** Throws if a jar has changed since the training, and returns a warning if that is only likely. */
+    Optional<Problem> check() throws IOException {
+        if (!Files.exists(list)) {
+            return compareTimes();
+        }
+        // Further jars are harmless: the JVM accepts them only at the end of the class path.
+        var checksums = new TreeSet<String>();
+        for (var jar : jars) {
+            checksums.add(checksum(jar));
+        }
+        for (var line : Files.readAllLines(list)) {
+            int space = line.indexOf(' ');
+            if (space < 0 || !checksums.contains(line.substring(0, space))) {
+                throw new IllegalStateException(
+                        stale("was trained with another " + line.substring(space + 1) + ", according to " + list)
+                                .toString());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Problem> compareTimes() throws IOException {
+        for (var jar : jars) {
+            if (Files.exists(cache) && Files.getLastModifiedTime(jar).compareTo(Files.getLastModifiedTime(cache)) > 0) {
+                return Optional.of(stale("is older than " + jar));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Problem stale(String reason) {
+        return NodeProblem.AOT_CACHE_STALE.problem("the AOT cache " + cache + " " + reason
+                + ", so the JVM may run outdated classes. Train it again, or start without -XX:AOTCache");
+    }
+
+    private static String checksum(Path jar) throws IOException {
+        var crc = new CRC32C();
+        var buffer = new byte[BUFFER_BYTES];
+        try (var in = Files.newInputStream(jar)) {
+            for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                crc.update(buffer, 0, count);
+            }
+        }
+        return Long.toHexString(crc.getValue()) + "-" + Files.size(jar);
+    }
+}

@@ -1,0 +1,82 @@
+package dev.gyre.net.training;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.stream.Stream;
+import java.util.zip.ZipException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The jars whose classes an AOT cache can hold: those of the module path, the class path, and their manifests. */
+final class ProgramJars {
+    private static final Logger log = LoggerFactory.getLogger(ProgramJars.class);
+
+    private ProgramJars() {}
+
+    static List<Path> ofThisProcess() {
+        try {
+            return of(System.getProperty("java.class.path", ""), System.getProperty("jdk.module.path", ""));
+        } catch (IOException e) {
+            throw new IllegalStateException("the jars of the program cannot be read: " + e, e);
+        }
+    }
+
+    static List<Path> of(String classPath, String modulePath) throws IOException {
+        Set<Path> jars = new LinkedHashSet<>();
+        for (var entry : entries(classPath)) {
+            add(entry, jars);
+        }
+        for (var entry : entries(modulePath)) {
+            try (var files = Files.isDirectory(entry) ? Files.list(entry) : Stream.of(entry)) {
+                files.filter(file -> file.toString().endsWith(".jar") && Files.isRegularFile(file))
+                        .forEach(jars::add);
+            }
+        }
+        return List.copyOf(jars);
+    }
+
+    private static List<Path> entries(String path) {
+        return Stream.of(path.split(File.pathSeparator))
+                .filter(entry -> !entry.isEmpty())
+                .map(Path::of)
+                .toList();
+    }
+
+    private static void add(Path entry, Set<Path> jars) throws IOException {
+        if (!Files.isRegularFile(entry)) {
+            return;
+        }
+        var path = entry.toRealPath();
+        try (var jar = new JarFile(path.toFile(), /* verify= */ false)) {
+            var manifest = jar.getManifest();
+            var further = manifest == null ? null : manifest.getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
+            if (jars.add(path) && further != null) {
+                for (var reference : further.strip().split(" +", -1)) {
+                    addReference(path, reference, jars);
+                }
+            }
+        } catch (ZipException e) {
+            log.debug("{} is not a jar, so the JVM ignores it", path, e);
+        }
+    }
+
+    private static void addReference(Path jar, String reference, Set<Path> jars) throws IOException {
+        try {
+            var uri = jar.toUri().resolve(new URI(reference));
+            if ("file".equals(uri.getScheme())) {
+                add(Path.of(uri), jars);
+            }
+        } catch (URISyntaxException | IllegalArgumentException e) {
+            log.warn("{} refers to {}, which cannot be compared with the AOT cache: {}", jar, reference, e.toString());
+        }
+    }
+}
