@@ -1,5 +1,6 @@
 package dev.gyre.bench;
 
+import dev.gyre.core.host.NetworkHost;
 import java.io.File;
 import java.io.IOException;
 import java.io.Serializable;
@@ -7,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
+import java.util.stream.Stream;
 
 /**
  * A JVM that is started as {@code docs/guide/fast-start.md} recommends, with a file of options and a trained AOT
@@ -27,13 +30,81 @@ public record PreparedJvm(String jars, String cache, String optionsFile) impleme
     /** A flight recording adds this option, and a JVM refuses a cache that was trained with other modules. */
     private static final String RECORDER_MODULE = "--add-modules=jdk.jfr";
 
+    private static final String CACHE = "program.aot";
+
+    /** The beginnings of the names of the jars that {@code gyre-replica} needs. */
+    private static final Pattern SERVER_JARS = Pattern.compile(
+            "gyre-(core|raft|net|admin|replica)|jackson-|netty-|micrometer-|prometheus-|slf4j-|jctools-|jspecify-|HdrH");
+
     /** Builds the cache in a folder by running a program that ends by itself. */
     public static PreparedJvm train(
             Path folder, Path optionsFile, List<String> options, Class<?> main, List<String> arguments)
             throws IOException, InterruptedException {
+        return train(folder, classPath(), optionsFile, options, main, arguments);
+    }
+
+    /**
+     * Returns the JVM of a server that has only Gyre's own dependencies on its class path, as an application would. Its
+     * cache is kept in the folder, and trained again when the classes or the options are newer.
+     */
+    public static PreparedJvm ofServer(Path folder, List<String> requests, Class<?> main, List<String> arguments)
+            throws IOException, InterruptedException {
+        var classPath = classPath().stream()
+                .filter(entry -> Files.isDirectory(entry)
+                        || SERVER_JARS.matcher(entry.getFileName().toString()).lookingAt())
+                .toList();
+        var trained = folder.resolve("class-path");
+        if (Files.exists(trained)
+                && !hasNewerFile(classPath, trained)
+                && !hasNewerFile(List.of(SERVER_OPTIONS), trained)) {
+            return new PreparedJvm(
+                    Files.readString(trained), folder.resolve(CACHE).toString(), SERVER_OPTIONS.toString());
+        }
+        Scratch.delete(folder);
+        var file = Files.write(Files.createDirectories(folder).resolve("requests.jsonl"), requests);
+        var jvm = train(
+                folder,
+                classPath,
+                SERVER_OPTIONS,
+                List.of("-D" + NetworkHost.TRAINING_PROPERTY + "=" + file),
+                main,
+                arguments);
+        Files.writeString(trained, jvm.jars());
+        return jvm;
+    }
+
+    private static boolean hasNewerFile(List<Path> roots, Path reference) throws IOException {
+        var time = Files.getLastModifiedTime(reference);
+        for (var root : roots) {
+            try (var newer = Files.find(
+                    root,
+                    Integer.MAX_VALUE,
+                    (file, attributes) -> attributes.lastModifiedTime().compareTo(time) > 0)) {
+                if (newer.findAny().isPresent()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static List<Path> classPath() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(Path::of)
+                .toList();
+    }
+
+    private static PreparedJvm train(
+            Path folder,
+            List<Path> classPath,
+            Path optionsFile,
+            List<String> options,
+            Class<?> main,
+            List<String> arguments)
+            throws IOException, InterruptedException {
         System.err.println("training an AOT cache with " + main.getSimpleName());
-        var cache = folder.resolve("program.aot");
-        var jvm = new PreparedJvm(packClassPath(folder), cache.toString(), optionsFile.toString());
+        var cache = folder.resolve(CACHE);
+        var jvm = new PreparedJvm(pack(classPath, folder), cache.toString(), optionsFile.toString());
         var log = folder.resolve("training.log");
         int status = jvm.java(List.of("-XX:AOTCacheOutput=" + cache), options, main, arguments)
                 .redirectErrorStream(true)
@@ -46,15 +117,15 @@ public record PreparedJvm(String jars, String cache, String optionsFile) impleme
         return jvm;
     }
 
-    /** Returns this JVM's class path with its folders packed as jars, since only classes from jars are cached. */
-    private static String packClassPath(Path folder) throws IOException {
+    /** Returns a class path with its folders packed as jars, since only classes from jars are cached. */
+    private static String pack(List<Path> classPath, Path folder) throws IOException {
         var tool = ToolProvider.findFirst("jar").orElseThrow();
         List<String> jars = new ArrayList<>();
-        for (var entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
-            var jar = entry;
-            if (Files.isDirectory(Path.of(entry))) {
+        for (var entry : classPath) {
+            var jar = entry.toString();
+            if (Files.isDirectory(entry)) {
                 jar = folder.resolve(jars.size() + ".jar").toString();
-                if (tool.run(System.out, System.err, "--create", "--file", jar, "-C", entry, ".") != 0) {
+                if (tool.run(System.out, System.err, "--create", "--file", jar, "-C", entry.toString(), ".") != 0) {
                     throw new IOException("cannot pack " + entry + " as " + jar);
                 }
             }

@@ -68,6 +68,9 @@ public abstract class ClientBench extends AbstractBenchCommand {
     @Option(names = "--dir", description = "The parent of the servers' folders. Default: the temporary folder.")
     private Path dir = Path.of(System.getProperty("java.io.tmpdir"));
 
+    @Option(names = "--prepare", description = "Only trains the AOT caches, which later runs reuse.")
+    private boolean onlyPrepares;
+
     private final Suite suite;
 
     /** The contenders and rows that a program offers, and the ratios that it prints. */
@@ -100,6 +103,9 @@ public abstract class ClientBench extends AbstractBenchCommand {
         chosen.removeIf(contender -> rows.stream().noneMatch(contender::supports));
         if (chosen.isEmpty()) {
             throw usageError("none of " + contenders + " has any of the rows " + rows);
+        }
+        if (onlyPrepares) {
+            return 0;
         }
         var report = new Report();
         try (var scratch = new Scratch(dir)) {

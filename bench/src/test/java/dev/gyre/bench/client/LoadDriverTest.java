@@ -58,4 +58,12 @@ class LoadDriverTest {
         assertThat(result.acknowledged()).isEqualTo(4 * 8_000).isEqualTo(driver.sent());
         assertThat(result.nanos()).isEqualTo(LENGTH.toNanos());
     }
+
+    @Test
+    void aLoadThatEndsDuringAStallStillSendsEveryWriteThatWasDue() {
+        var result = driver.fixedRate(10_000, Duration.ofMillis(500), () -> cluster.now > 2_500 * MILLI);
+
+        assertThat(result.acknowledged()).isCloseTo(30_000, withinPercentage(1));
+        assertThat(result.silenceNanos()).isEqualTo(2_001 * MILLI);
+    }
 }

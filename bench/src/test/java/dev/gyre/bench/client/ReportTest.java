@@ -29,6 +29,15 @@ class ReportTest {
         assertThat(printed()).contains("500", "the replicas differ").doesNotContain("600", "ours / peer");
     }
 
+    @Test
+    void severalRoundsArePrintedAsTheirMedianAndRange() {
+        addRate("ours", 900);
+        addRate("ours", 100);
+        addRate("ours", 200);
+
+        assertThat(printed()).contains("200 (100-900)");
+    }
+
     private void addRate(String contender, double rate) {
         report.add(contender, List.of(new Sample(Row.WARM_64, Quantity.RATE, rate)));
     }

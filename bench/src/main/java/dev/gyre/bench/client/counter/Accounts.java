@@ -1,6 +1,7 @@
 package dev.gyre.bench.client.counter;
 
 import dev.gyre.bench.raft.AppliedDigest;
+import dev.gyre.core.collect.FreezableMap;
 import dev.gyre.replica.Context;
 import dev.gyre.replica.Machine;
 import java.util.HashMap;
@@ -33,7 +34,7 @@ interface Accounts extends Machine<Accounts.Command, Accounts.Reply>, Digestible
 
     /** The machine with the map that the manual recommends. */
     final class InFreezableMap implements Accounts {
-        private final Map<String, Account> accounts = new HashMap<>();
+        private final FreezableMap<String, Account> accounts = new FreezableMap<>();
 
         @Override
         public Map<String, Account> map() {

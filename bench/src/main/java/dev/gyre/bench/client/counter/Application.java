@@ -1,7 +1,14 @@
 package dev.gyre.bench.client.counter;
 
+import dev.gyre.bench.PreparedJvm;
+import dev.gyre.bench.client.Layout;
 import dev.gyre.net.NetSettings;
 import dev.gyre.replica.Replica;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /** The machines that a {@link ReplicaNode} can run. */
 enum Application {
@@ -15,5 +22,26 @@ enum Application {
             case FREEZABLE_MAP -> Replica.start(settings, Accounts.InFreezableMap.class, Accounts.InFreezableMap::new);
             case HASH_MAP -> Replica.start(settings, Accounts.InHashMap.class, Accounts.InHashMap::new);
         };
+    }
+
+    /** Returns the JVM of a member, which is trained as the manual describes. */
+    PreparedJvm prepare() throws IOException, InterruptedException {
+        var folder = Path.of("bench", "target", "caches", name().toLowerCase(Locale.ROOT));
+        var unusedLayout = Layout.withFreePorts(folder.resolve("data"), List.of());
+        return PreparedJvm.ofServer(
+                folder,
+                trainingCommands(),
+                ReplicaNode.class,
+                ReplicaNode.arguments(this, 0, /* mayLead= */ true, unusedLayout));
+    }
+
+    private List<String> trainingCommands() {
+        var add = "{'type':'add','command':'$TEXT'}";
+        var put = "{'type':'put','key':'account-$KEY','account':{'type':'account','owner':'Customer $KEY',"
+                + "'email':'user$KEY@example.com','balance':$KEY,'version':1},'note':'$TEXT'}";
+        var lines = this == COUNTER
+                ? Stream.of(add, add, add, add, "{'type':'count'}")
+                : Stream.of(put, put, put, put, "{'type':'get','key':'account-0'}");
+        return lines.map(line -> line.replace('\'', '"')).toList();
     }
 }

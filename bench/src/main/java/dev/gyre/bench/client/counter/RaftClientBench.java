@@ -1,7 +1,6 @@
 package dev.gyre.bench.client.counter;
 
 import dev.gyre.bench.Certificates;
-import dev.gyre.bench.PreparedJvm;
 import dev.gyre.bench.Scratch;
 import dev.gyre.bench.client.ClientBench;
 import dev.gyre.bench.client.Contender;
@@ -11,9 +10,7 @@ import dev.gyre.bench.client.Target;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 
 /** The program {@code bench/run raft-client}. */
@@ -29,15 +26,22 @@ import picocli.CommandLine.Command;
             "  aeron-yield, aeron-sleep, aeron-backoff: Aeron with that idle strategy, and",
             "    four polling threads per member",
             "  aeron-3-yield, aeron-3-sleep, aeron-3-backoff: the same with three threads",
-            "A target compares replica with the best of the Aeron variants that ran."
+            "A target compares replica with the best of the Aeron variants that ran.",
+            "The rows snapshots-rate and restart compare replicas that keep a map of records:",
+            "  small-map, large-map: a FreezableMap with 1,000 entries, and with --entries",
+            "  large-hash-map: a HashMap with --entries"
         })
 public final class RaftClientBench extends ClientBench {
     private static final Path SHARED_MEMORY = Path.of("/dev/shm");
+    private static final int SMALL_MAP_ENTRIES = 1_000;
     private static final Suite SUITE = new Suite(
             List.of(
                     "replica",
                     "replica-tls",
                     "replica-default",
+                    "small-map",
+                    "large-map",
+                    "large-hash-map",
                     "submit-leader",
                     "submit-follower",
                     "aeron-backoff",
@@ -65,15 +69,28 @@ public final class RaftClientBench extends ClientBench {
                     new Target(Row.COLD_64, Quantity.RATE, "replica", "aeron", 0.6),
                     new Target(Row.WARM_1, Quantity.RATE, "replica", "aeron", 1),
                     new Target(Row.WARM_64, Quantity.RATE, "replica", "aeron", 1.5),
-                    new Target(Row.CLIENTS_64, Quantity.RATE, "replica", "aeron", 1.5)),
+                    new Target(Row.CLIENTS_64, Quantity.RATE, "replica", "aeron", 1.5),
+                    new Target(Row.SNAPSHOTS_RATE, Quantity.P999, "large-map", "small-map", 2),
+                    new Target(Row.SNAPSHOTS_RATE, Quantity.P999, "large-hash-map", "small-map", 8),
+                    new Target(Row.RESTART, Quantity.TIME, "large-map", "small-map", 1.5),
+                    new Target(Row.RESTART, Quantity.TIME, "large-hash-map", "small-map", 1.5)),
             new Defaults(
-                    List.of("replica", "replica-tls", "aeron-yield", "aeron-3-yield", "aeron-3-sleep"),
+                    List.of(
+                            "replica",
+                            "replica-tls",
+                            "small-map",
+                            "large-map",
+                            "large-hash-map",
+                            "aeron-yield",
+                            "aeron-3-yield",
+                            "aeron-3-sleep"),
                     /* seconds= */ 5,
                     /* warmUp= */ 45,
                     /* clientWarmUp= */ 5,
                     /* rate= */ 20_000));
 
-    private final Map<Application, PreparedJvm> jvms = new EnumMap<>(Application.class);
+    @Option(names = "--entries", description = "The entries of a large map. Default: 1000000.")
+    private int entries = 1_000_000;
 
     private RaftClientBench() {
         super(SUITE);
@@ -87,31 +104,26 @@ public final class RaftClientBench extends ClientBench {
     @Override
     protected Contender contender(String name) throws IOException, InterruptedException {
         return switch (name) {
-            case "replica" -> new ReplicaCounter(name, jvm(Application.COUNTER), /* certificates= */ null);
+            case "replica" -> new ReplicaCounter(name, Application.COUNTER.prepare(), /* certificates= */ null);
             case "replica-default" -> new ReplicaCounter(name, /* preparedJvm= */ null, /* certificates= */ null);
             case "replica-tls" -> {
                 var folder = new Scratch().dir();
                 Certificates.create(folder);
-                yield new ReplicaCounter(name, jvm(Application.COUNTER), folder.toString());
+                yield new ReplicaCounter(name, Application.COUNTER.prepare(), folder.toString());
             }
             case "submit-leader", "submit-follower" -> new EmbeddedCounter(name.equals("submit-leader"));
+            case "small-map" -> map(name, Application.FREEZABLE_MAP, SMALL_MAP_ENTRIES);
+            case "large-map" -> map(name, Application.FREEZABLE_MAP, entries);
+            case "large-hash-map" -> map(name, Application.HASH_MAP, entries);
             default -> aeron(name);
         };
     }
 
-    private PreparedJvm jvm(Application application) throws IOException, InterruptedException {
-        var jvm = jvms.get(application);
-        if (jvm == null) {
-            var folder = new Scratch().dir();
-            jvm = PreparedJvm.train(
-                    folder,
-                    PreparedJvm.SERVER_OPTIONS,
-                    List.of(),
-                    ReplicaTraining.class,
-                    List.of(folder.resolve("data").toString()));
-            jvms.put(application, jvm);
+    private Contender map(String name, Application application, int size) throws IOException, InterruptedException {
+        if (size < 1) {
+            throw usageError("--entries must be positive, but was " + size);
         }
-        return jvm;
+        return new ReplicaMap(name, application, size, application.prepare());
     }
 
     private static Contender aeron(String name) throws IOException {

@@ -3,6 +3,7 @@ package dev.gyre.bench.client.kv;
 import dev.gyre.bench.client.Client;
 import dev.gyre.bench.client.Contender;
 import dev.gyre.bench.client.Layout;
+import dev.gyre.bench.client.Row;
 import dev.gyre.bench.client.Servers;
 import java.io.File;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param executable the path of {@code etcd}, or its name on the PATH
  */
-record Etcd(String executable) implements Contender {
+record Etcd(String name, String executable, int keys) implements Contender {
     /** The libraries of jetcd, whose Netty and Protobuf conflict with those of Gyre and of SOFAJRaft. */
     private static final Path LIBRARIES = Path.of("bench", "target", "lib-etcd", "*");
 
@@ -28,14 +29,14 @@ record Etcd(String executable) implements Contender {
     }
 
     @Override
-    public String name() {
-        return "etcd";
-    }
-
-    @Override
     public String classPath(String benchClassPath) {
         var others = Stream.of(benchClassPath.split(File.pathSeparator)).filter(entry -> !entry.contains("netty-"));
         return Stream.concat(Stream.of(LIBRARIES.toString()), others).collect(Collectors.joining(File.pathSeparator));
+    }
+
+    @Override
+    public boolean supports(Row row) {
+        return KvBench.supports(row, keys);
     }
 
     @Override
@@ -62,6 +63,6 @@ record Etcd(String executable) implements Contender {
     @Override
     public Client connect(Servers servers) throws IOException, InterruptedException {
         servers.awaitListening();
-        return new EtcdConnection(servers.layout());
+        return new EtcdConnection(servers.layout(), keys);
     }
 }

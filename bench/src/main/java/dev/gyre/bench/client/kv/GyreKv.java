@@ -2,8 +2,11 @@ package dev.gyre.bench.client.kv;
 
 import dev.gyre.bench.client.Client;
 import dev.gyre.bench.client.Contender;
+import dev.gyre.bench.client.GyreProgress;
 import dev.gyre.bench.client.Layout;
 import dev.gyre.bench.client.Payload;
+import dev.gyre.bench.client.Progress;
+import dev.gyre.bench.client.Row;
 import dev.gyre.bench.client.Servers;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
@@ -11,21 +14,26 @@ import dev.gyre.examples.kv.KvMsg;
 import dev.gyre.examples.kv.Operation;
 import dev.gyre.net.NetClient;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.stream.IntStream;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The {@code kv} example as its launcher starts it, called through a {@link NetClient} that has all three addresses.
  *
  * @param launcher the path of {@code maelstrom-bin/kv}
  */
-record GyreKv(String launcher) implements Contender {
+record GyreKv(String name, String launcher, int keys) implements Contender {
     /** The number of keys that are read at the same time during a check. */
     private static final int READ_BATCH = 250;
+
+    /** The number of keys that are written at the same time to fill the store. */
+    private static final int FILL_WINDOW = 2_000;
 
     /** Builds the launcher's class cache unless it is up to date, as a deployment does. */
     GyreKv prepare() throws IOException, InterruptedException {
@@ -39,8 +47,8 @@ record GyreKv(String launcher) implements Contender {
     }
 
     @Override
-    public String name() {
-        return "gyre";
+    public boolean supports(Row row) {
+        return KvBench.supports(row, keys);
     }
 
     @Override
@@ -57,17 +65,37 @@ record GyreKv(String launcher) implements Contender {
     @Override
     public Client connect(Servers servers) throws IOException, InterruptedException {
         servers.awaitListening();
-        return new Connection(Layout.join(",", servers.layout()::address));
+        return new Connection(servers.layout(), keys);
     }
 
     private static final class Connection implements Client {
         private final String addresses;
         private final NetClient<KvMsg> client;
-        private final KeyLedger ledger = new KeyLedger();
+        private final KeyLedger ledger;
+        private final GyreProgress progress;
 
-        Connection(String addresses) {
-            this.addresses = addresses;
+        Connection(Layout layout, int keys) {
+            ledger = new KeyLedger(keys);
+            progress = new GyreProgress(layout);
+            addresses = Layout.join(",", layout::address);
             client = NetClient.to(addresses, KvMsg.class);
+        }
+
+        @Override
+        public void fill() {
+            Queue<CompletableFuture<Outcome<KvMsg>>> open = new ArrayDeque<>();
+            for (int key = 0; key < ledger.keysToFill(); key++) {
+                if (open.size() == FILL_WINDOW) {
+                    open.remove().join().orThrow();
+                }
+                open.add(client.ask(new KvMsg.Put(KeyLedger.name(key), ledger.fill(key)), TIMEOUT));
+            }
+            open.forEach(outcome -> outcome.join().orThrow());
+        }
+
+        @Override
+        public Progress progress() {
+            return progress.read();
         }
 
         @Override
@@ -97,9 +125,10 @@ record GyreKv(String launcher) implements Contender {
         public void verify(long acknowledged, long sent) throws IOException {
             var expected = ledger.copy();
             Map<String, String> store = new HashMap<>();
-            for (int from = 0; from < KeyLedger.KEYS; from += READ_BATCH) {
-                var reads = IntStream.range(from, Math.min(from + READ_BATCH, KeyLedger.KEYS))
-                        .mapToObj(KeyLedger::name)
+            var keys = expected.checkedKeys();
+            for (int from = 0; from < keys.size(); from += READ_BATCH) {
+                var reads = keys.subList(from, Math.min(from + READ_BATCH, keys.size())).stream()
+                        .map(KeyLedger::name)
                         .map(key -> Map.entry(key, client.ask(new KvMsg.Get(key), TIMEOUT)))
                         .toList();
                 for (var read : reads) {
@@ -117,6 +146,7 @@ record GyreKv(String launcher) implements Contender {
 
         @Override
         public void close() {
+            progress.close();
             client.close();
         }
     }

@@ -14,10 +14,11 @@ import picocli.CommandLine.Option;
 /** The program {@code bench/run kv}. */
 @Command(
         name = "bench/run kv",
-        description = "Compares three kv servers with three etcd servers, each with default flags and its own client.")
+        description = "Compares three kv servers with three etcd servers, each with default flags and its own client."
+                + " The large stores are filled first, and have the rows snapshots-64, memory and restart.")
 public final class KvBench extends ClientBench {
     private static final Suite SUITE = new Suite(
-            List.of("gyre", "etcd"),
+            List.of("gyre", "etcd", "large-gyre", "large-etcd"),
             List.of(
                     Row.START,
                     Row.COLD_1,
@@ -25,7 +26,9 @@ public final class KvBench extends ClientBench {
                     Row.WARM_64,
                     Row.WARM_1,
                     Row.FIXED_RATE,
+                    Row.SNAPSHOTS_64,
                     Row.MEMORY,
+                    Row.RESTART,
                     Row.FAIL_OVER),
             List.of(
                     new Target(Row.START, Quantity.TIME, "gyre", "etcd", 3),
@@ -34,7 +37,7 @@ public final class KvBench extends ClientBench {
                     new Target(Row.WARM_64, Quantity.P999, "gyre", "etcd", 1),
                     new Target(Row.MEMORY, Quantity.RSS, "gyre", "etcd", 1)),
             new Defaults(
-                    List.of("gyre", "etcd"),
+                    List.of("gyre", "etcd", "large-gyre", "large-etcd"),
                     /* seconds= */ 10,
                     /* warmUp= */ 45,
                     /* clientWarmUp= */ 25,
@@ -45,6 +48,9 @@ public final class KvBench extends ClientBench {
 
     @Option(names = "--etcd", paramLabel = "FILE", description = "The etcd executable. Default: etcd on the PATH.")
     private String etcd = "etcd";
+
+    @Option(names = "--keys", description = "The keys of a large store. Default: 1000000.")
+    private int largeKeys = 1_000_000;
 
     private KvBench() {
         super(SUITE);
@@ -57,10 +63,14 @@ public final class KvBench extends ClientBench {
 
     @Override
     protected Contender contender(String name) throws IOException, InterruptedException {
-        if (name.equals("gyre")) {
-            return new GyreKv(launcher.toAbsolutePath().toString()).prepare();
+        if (largeKeys <= KeyLedger.KEYS) {
+            throw usageError("--keys must be above " + KeyLedger.KEYS + ", but was " + largeKeys);
         }
-        var contender = new Etcd(etcd);
+        int keys = name.startsWith("large-") ? largeKeys : KeyLedger.KEYS;
+        if (name.endsWith("gyre")) {
+            return new GyreKv(name, launcher.toAbsolutePath().toString(), keys).prepare();
+        }
+        var contender = new Etcd(name, etcd, keys);
         try {
             System.out.println(contender.version());
         } catch (IOException e) {
@@ -69,5 +79,11 @@ public final class KvBench extends ClientBench {
                     + " alone, pass --contenders gyre.");
         }
         return contender;
+    }
+
+    /** Returns whether a row is measured on a store with the given number of keys. */
+    static boolean supports(Row row, int keys) {
+        boolean isOfLargeStore = row == Row.SNAPSHOTS_64 || row == Row.RESTART;
+        return row == Row.MEMORY || isOfLargeStore == (keys > KeyLedger.KEYS);
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class KeyLedgerTest {
-    private final KeyLedger ledger = new KeyLedger();
+    private final KeyLedger ledger = new KeyLedger(KeyLedger.KEYS);
     private final Map<String, String> store = new HashMap<>();
 
     @BeforeEach
