@@ -249,12 +249,12 @@ gyre_choose_collector() {
 
 # --- Start ------------------------------------------------------------------------------------------------------------
 
-# Succeeds if the class cache exists and no Gyre jar is newer.
+# Succeeds if the class cache exists and no jar is newer.
 gyre_cache_is_fresh() {
     [ -f "$1" ] || return 1
     # An empty file records a training run that failed. The machine may only have been busy, so that is not for good.
     [ -s "$1" ] || [ -z "$(find "$1" -mmin +15)" ] || return 1
-    for jar in "$gyre_target"/gyre-*.jar "$gyre_target"/lib/gyre-*.jar; do
+    for jar in "$gyre_target"/gyre-*.jar "$gyre_target"/lib/*.jar; do
         if [ "$jar" -nt "$1" ]; then
             return 1
         fi

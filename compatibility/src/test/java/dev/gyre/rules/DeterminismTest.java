@@ -60,6 +60,7 @@ class DeterminismTest {
             "dev.gyre.stream.async.CommitThread", // likewise for the destination of a sink
             "dev.gyre.replica.Replica", // returns futures, and may be called from any thread
             "dev.gyre.replica.ReplicaClient", // likewise
+            "dev.gyre.replica.ReplicaTraining", // waits for the replicas and clients that it starts
             "dev.gyre.stream.LocalJob", // starts a job on threads, and may be called from any thread
             "dev.gyre.stream.node.NodeHandle", // returns futures, and may be called from any thread
             "dev.gyre.stream.node.NodeCalls", // times out the calls of other threads
