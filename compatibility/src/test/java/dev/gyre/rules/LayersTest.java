@@ -58,6 +58,7 @@ class LayersTest {
             "dev.gyre.replica.ReplicaClient",
             "dev.gyre.replica.ReplicaService",
             "dev.gyre.replica.ReplicaSpec",
+            "dev.gyre.replica.ReplicaTraining",
             "dev.gyre.replica.NodeClient",
             "dev.gyre.replica.Election",
             "dev.gyre.stream.io.CompleteFiles",

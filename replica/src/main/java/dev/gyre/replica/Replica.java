@@ -145,6 +145,9 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      * Starts a replica on the network, and returns when its port is open. It does not wait for the other members;
      * requests do.
      *
+     * <p>If the system property {@code gyre.training} names a file of commands, this method instead performs a training
+     * run for the JVM's AOT cache, which uses neither the settings nor the options, and then ends the process.
+     *
      * @param settings the id and the peers of this node, and its {@linkplain NetSettings#dataIn data folder}, without
      *     which it forgets everything when it stops. By default, the node listens at its own address among the peers.
      *     To join an existing group, set the {@linkplain NetOptions#withClusterState cluster state} to existing, and call
@@ -153,6 +156,12 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      * @throws IllegalStateException if the port cannot be bound, or the machine or its log cannot be opened
      */
     public static <C, R, S extends Machine<C, R>> Replica<C, R, S> start(
+            NetSettings settings, NetOptions options, ReplicaSpec<C, R, S> spec) {
+        ReplicaTraining.runIfRequested(spec, (own, trained) -> launch(own, NetOptions.DEFAULT, trained));
+        return launch(settings, options, spec);
+    }
+
+    private static <C, R, S extends Machine<C, R>> Replica<C, R, S> launch(
             NetSettings settings, NetOptions options, ReplicaSpec<C, R, S> spec) {
         var startup = new Startup<>(spec);
         var node = RunningNode.of(NetNode.start(listening(settings), options, ReplicaProtocol.class, startup));
