@@ -11,6 +11,7 @@ public enum Row {
     WARM_1024("1,024 outstanding, warm", 1024),
     WARM_1("1 outstanding, warm", 1),
     FIXED_RATE("fixed rate, warm", 0),
+    CONNECTIONS_64("64 connections, one each", Shape.CLIENTS, Shape.MANY_CONNECTIONS),
     CLIENTS_64("64 clients, one each", Shape.CLIENTS, Shape.MANY_CLIENTS),
     QUERY_CLIENTS_64("queries, 64 clients", Shape.CLIENTS, Shape.MANY_QUERYING_CLIENTS),
     QUERIES_64("queries, 64 outstanding", 64, Shape.QUERIES),

@@ -5,8 +5,11 @@ public enum Shape {
     /** The contender's usual requests, from one client. */
     ONE_CLIENT,
 
-    /** Commands from {@link #CLIENTS} clients, each of which has one outstanding. */
+    /** Commands from {@link #CLIENTS} clients, each of which has one outstanding. They may share connections. */
     MANY_CLIENTS,
+
+    /** Commands from {@link #CLIENTS} clients with connections of their own, as in separate applications. */
+    MANY_CONNECTIONS,
 
     /** Linearizable queries from one client. */
     QUERIES,
@@ -27,6 +30,6 @@ public enum Shape {
 
     /** Returns whether the requests come from {@link #CLIENTS} clients. */
     public boolean hasManyClients() {
-        return this == MANY_CLIENTS || this == MANY_QUERYING_CLIENTS;
+        return this == MANY_CLIENTS || this == MANY_CONNECTIONS || this == MANY_QUERYING_CLIENTS;
     }
 }

@@ -12,6 +12,8 @@ import io.aeron.cluster.client.AeronCluster;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -84,15 +86,24 @@ final class AeronConnection implements Client {
 
     /** Opens or closes the further sessions. The servers would poll them even while they are idle. */
     @Override
-    public void select(Shape shape) {
+    public void select(Shape shape) throws IOException {
         sessions.forEach(AeronCluster::close);
         sessions.clear();
         idleSessions.clear();
+        int sharedPort;
+        try (var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            sharedPort = socket.getLocalPort();
+        }
         int leader = cluster.leaderMemberId();
         Queue<AeronCluster.AsyncConnect> connecting = new ArrayDeque<>();
         while (shape.hasManyClients() && connecting.size() < Shape.CLIENTS) {
-            connecting.add(AeronCluster.asyncConnect(context(SMALL_TERMS)
-                    .ingressEndpoints(leader + "=" + layout.address(leader))
+            // With one publication in each direction, the messages of many sessions travel in one datagram.
+            var context = shape == Shape.MANY_CONNECTIONS
+                    ? context(SMALL_TERMS)
+                    : context("")
+                            .isIngressExclusive(false)
+                            .egressChannel(AeronCounter.channel("|endpoint=" + Layout.HOST + ":" + sharedPort));
+            connecting.add(AeronCluster.asyncConnect(context.ingressEndpoints(leader + "=" + layout.address(leader))
                     .egressListener((session, timestamp, buffer, offset, length, header) -> answered(session))));
         }
         while (!connecting.isEmpty()) {

@@ -54,7 +54,7 @@ record EmbeddedCounter(boolean isLeader) implements Contender {
         }
         return new ReplicaConnection(
                 replica,
-                () -> ReplicaClient.connect(Layout.join(",", layout::address), CounterMachine.class),
+                unused -> ReplicaClient.connect(Layout.join(",", layout::address), CounterMachine.class),
                 server -> server == EMBEDDED ? Status.of(replica) : Status.request(server, layout),
                 this::mayLead);
     }

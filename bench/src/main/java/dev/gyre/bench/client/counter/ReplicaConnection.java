@@ -18,8 +18,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A connection that submits commands to a {@link CounterMachine}, through a remote client or an embedded replica. */
@@ -32,7 +32,7 @@ final class ReplicaConnection implements Client {
     }
 
     private final ReplicaClient<Command, Long> client;
-    private final Supplier<ReplicaClient<Command, Long>> connector;
+    private final IntFunction<ReplicaClient<Command, Long>> connector;
     private final Members members;
     private final IntPredicate mayLead;
 
@@ -50,12 +50,12 @@ final class ReplicaConnection implements Client {
     /**
      * Creates a connection that owns the client.
      *
-     * @param connector creates further clients
+     * @param connector creates further clients, which share connections only if they are created with the same number
      * @param mayLead whether the member with an index may be the leader during a measurement
      */
     ReplicaConnection(
             ReplicaClient<Command, Long> client,
-            Supplier<ReplicaClient<Command, Long>> connector,
+            IntFunction<ReplicaClient<Command, Long>> connector,
             Members members,
             IntPredicate mayLead) {
         this.client = client;
@@ -72,14 +72,16 @@ final class ReplicaConnection implements Client {
             watchers = null;
         }
         shape = next;
+        idle.forEach(ReplicaClient::close);
+        idle.clear();
         if (shape.isQuery()) {
             count = members.statusOf(0).digest().count();
         }
         if (shape == Shape.WATCHED) {
-            watchers = new Watchers(connector.get());
+            watchers = new Watchers(connector.apply(Shape.CLIENTS + 1));
         }
         while (shape.hasManyClients() && idle.size() < Shape.CLIENTS) {
-            idle.push(connector.get());
+            idle.push(connector.apply(shape == Shape.MANY_CONNECTIONS ? idle.size() + 1 : 0));
         }
     }
 

@@ -16,7 +16,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,9 +56,12 @@ record ReplicaCounter(
                 ? NetClientOptions.DEFAULT
                 : NetClientOptions.DEFAULT.withCredentials(ClientCredentials.NONE.trusting(
                         Certificates.in(Path.of(certificates)).authorities()));
-        Supplier<ReplicaClient<CounterMachine.Command, Long>> connector =
-                () -> ReplicaClient.connect(Layout.join(",", layout::address), CounterMachine.SPEC, options);
+        // Only clients with equal options share connections.
+        IntFunction<ReplicaClient<CounterMachine.Command, Long>> connector = number -> ReplicaClient.connect(
+                Layout.join(",", layout::address),
+                CounterMachine.SPEC,
+                options.withAttemptTimeout(options.attemptTimeout().plusMillis(number)));
         return new ReplicaConnection(
-                connector.get(), connector, server -> Status.request(server, layout), /* mayLead= */ server -> true);
+                connector.apply(0), connector, server -> Status.request(server, layout), /* mayLead= */ server -> true);
     }
 }
