@@ -53,6 +53,7 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
     private RaftSettings raftSettings;
     private Duration sessionTimeout = Duration.ofHours(1);
     private Duration hashInterval = Duration.ofMinutes(1);
+    private boolean usesFolder;
     private int eventHistoryBytes = 4 << 20;
     private OptionalLong quotaBytes = OptionalLong.empty();
     private Optional<Boolean> rollsBack = Optional.empty();
@@ -94,7 +95,7 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
      */
     public static <C, R, S extends DiskMachine<C, R>> ReplicaSpec<C, R, S> onDisk(
             Class<S> type, Function<Path, S> factory) {
-        return new ReplicaSpec<>(type, machineFolder -> {
+        ReplicaSpec<C, R, S> spec = new ReplicaSpec<>(type, machineFolder -> {
             var folder = machineFolder.orElseThrow(() -> new IllegalArgumentException(type.getSimpleName()
                     + " keeps its state on disk, but the node has no data folder: set one with"
                     + " NetSettings.dataIn or --data-dir"));
@@ -104,6 +105,7 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
                 throw new UncheckedIOException("cannot create the folder " + folder + ": " + e, e);
             }
         });
+        return spec.with(copy -> copy.usesFolder = true);
     }
 
     private ReplicaSpec<C, R, S> with(Consumer<ReplicaSpec<C, R, S>> change) {
@@ -118,6 +120,7 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
         copy.eventHistoryBytes = eventHistoryBytes;
         copy.quotaBytes = quotaBytes;
         copy.rollsBack = rollsBack;
+        copy.usesFolder = usesFolder;
         change.accept(copy);
         return copy;
     }
@@ -235,6 +238,11 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
         if (value.compareTo(min) < 0 || value.compareTo(MAX_DURATION) > 0) {
             throw new IllegalArgumentException(name + " must be between " + min + " and ten years, but was " + value);
         }
+    }
+
+    /** Returns whether the factory opens files at a place that the replica does not control. */
+    boolean choosesOwnFolder() {
+        return DiskMachine.class.isAssignableFrom(type) && !usesFolder;
     }
 
     Codecs<C, R> codecs() {
