@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -96,8 +97,10 @@ public final class AdministeredGroup {
     public List<Problem> findings() {
         var findings = new LinkedHashSet<>(raft.findings());
         findings.addAll(serviceProblems.get());
-        further.forEach((name, group) ->
-                group.findingsWithoutHost().forEach(own -> findings.add(own.prefixed("group " + name + ": "))));
+        var byGroup = new TreeMap<String, List<Problem>>();
+        further.forEach(
+                (name, group) -> byGroup.put(name, group.findingsWithoutHost().toList()));
+        findings.addAll(GroupProblems.merge(byGroup));
         return List.copyOf(findings);
     }
 
@@ -119,6 +122,10 @@ public final class AdministeredGroup {
     Promise<GroupRequest> refuse(GroupRequest.Refuse request) {
         requireRunning();
         return logged(request, refusals.apply(request.index()).map(done -> new GroupRequest.RefuseOk()));
+    }
+
+    Promise<GroupRequest> abortRestore(GroupRequest.AbortRestore request) {
+        return logged(request, state().abortRestore().map(GroupRequest.AbortRestoreOk::new));
     }
 
     private void requireRunning() {

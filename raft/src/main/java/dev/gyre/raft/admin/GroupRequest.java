@@ -73,4 +73,25 @@ public sealed interface GroupRequest extends Envelope {
     /** Confirms that the decision to refuse a command is committed. */
     @JsonTypeName("raft_refuse_ok")
     record RefuseOk() implements GroupRequest {}
+
+    /** Asks a member whether it is capturing its state. The reply is an {@link AskStateOk}. */
+    @JsonTypeName("raft_ask_state")
+    record AskState(String group) implements GroupRequest {}
+
+    /** The reply to {@link AskState}. */
+    @JsonTypeName("raft_ask_state_ok")
+    record AskStateOk(boolean isBusy) implements GroupRequest {}
+
+    /** Reads a snapshot that a follower takes for its leader. The reply is a {@link BackupPart}. */
+    @JsonTypeName("raft_read_image")
+    record ReadImage(String group, long image, long offset) implements GroupRequest {}
+
+    /** Discards the upload of a restore that has not been committed. The reply is an {@link AbortRestoreOk}. */
+    @Requires(Role.ADMIN)
+    @JsonTypeName("raft_abort_restore")
+    record AbortRestore(String group) implements GroupRequest {}
+
+    /** Says whether there was an upload to discard. */
+    @JsonTypeName("raft_abort_restore_ok")
+    record AbortRestoreOk(boolean discarded) implements GroupRequest {}
 }

@@ -128,6 +128,19 @@ public final class NodeAdmin {
                         .state()
                         .checkUpload(id, size)
                         .map(checked -> new GroupRequest.ForGroupOk(new Admin.RestoreCheckOk()));
+            case GroupRequest.AskState ask -> {
+                authorize("raft_ask_state", Role.MEMBER, ask, network);
+                yield Promises.ok(
+                        new GroupRequest.AskStateOk(group(ask.group()).state().isBusy()));
+            }
+            case GroupRequest.ReadImage read -> {
+                authorize("raft_read_image", Role.MEMBER, read, network);
+                yield group(read.group()).state().readImage(read.image(), read.offset());
+            }
+            case GroupRequest.AbortRestore abort -> {
+                authorize("raft_abort_restore", Role.ADMIN, abort, network);
+                yield group(abort.group()).abortRestore(abort);
+            }
             case GroupRequest.Refuse refuse -> {
                 authorize("raft_refuse", Role.ADMIN, refuse, network);
                 yield group(refuse.group()).refuse(refuse);

@@ -1,5 +1,6 @@
 package dev.gyre.raft.admin;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import java.util.Optional;
@@ -26,4 +27,19 @@ public interface StateAdmin {
 
     /** Returns the quota, if there is one. */
     Optional<Long> quotaBytes();
+
+    /** Returns whether this node is capturing its state. */
+    default boolean isBusy() {
+        return false;
+    }
+
+    /** Returns a part of a snapshot for the leader, and first takes the snapshot if {@code id} is 0. */
+    default Promise<GroupRequest.BackupPart> readImage(long id, long offset) {
+        throw new RpcError(ErrorCode.NOT_SUPPORTED, "this node takes no snapshots for its leader");
+    }
+
+    /** Discards the upload of a restore, and returns whether there was one. */
+    default Promise<Boolean> abortRestore() {
+        throw new RpcError(ErrorCode.NOT_SUPPORTED, "this node cannot abort a restore");
+    }
 }
