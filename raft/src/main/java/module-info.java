@@ -16,12 +16,18 @@ module dev.gyre.raft {
     exports dev.gyre.raft.admin to
             dev.gyre.admin,
             dev.gyre.replica;
+    exports dev.gyre.raft.catalogue to
+            dev.gyre.admin,
+            dev.gyre.maelstrom,
+            dev.gyre.replica;
     exports dev.gyre.raft.engine to
             dev.gyre.replica;
 
     opens dev.gyre.raft.adapter to
             com.fasterxml.jackson.databind;
     opens dev.gyre.raft.admin to
+            com.fasterxml.jackson.databind;
+    opens dev.gyre.raft.catalogue to
             com.fasterxml.jackson.databind;
     opens dev.gyre.raft.engine to
             com.fasterxml.jackson.databind;

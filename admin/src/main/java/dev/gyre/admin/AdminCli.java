@@ -18,7 +18,8 @@ import java.util.Optional;
  * The command line that administers any {@code Replica} or {@link dev.gyre.raft.replicated.ReplicatedNode}. The script
  * {@code raft-admin} runs it with the standard commands {@code status}, {@code members}, {@code add-node},
  * {@code remove-node}, {@code transfer}, {@code drain}, {@code undrain}, {@code backup}, {@code restore}, {@code import} and {@code refuse}. All but the last four also work with a service that has a
- * {@link dev.gyre.raft.replicated.GroupAdmin}. A service can add commands of its own, which share the flags for
+ * {@link dev.gyre.raft.replicated.GroupAdmin}. For the groups of a {@code Replica}, there are also {@code groups},
+ * {@code create-group}, {@code drop-group} and {@code replace-node}. A service can add commands of its own, which share the flags for
  * addresses, credentials and timeouts:
  *
  * <pre>{@code
@@ -47,12 +48,14 @@ public final class AdminCli {
 
     private static final String FLAGS_HELP = """
               --group NAME                one of the further groups of a Replica, instead of its main group
+              --all-groups                apply add-node, remove-node, backup or restore to all groups; FILE is a folder
+              --resume                    continue an unfinished restore of all groups
               --tls-ca FILE               use TLS, and trust the authorities in this PEM file
               --tls-cert FILE             authenticate with the client certificate in this PEM file
               --tls-key FILE              the private key of the client certificate
               --token-file FILE           authenticate with the token in this file (default: $GYRE_TOKEN)
               --timeout DURATION          how long to wait for each request (default: 10s; 4s for status and members)
-              --json                      print status or members as JSON
+              --json                      print status, members, groups or the result for each group as JSON
               --                          treat the remaining words as operands, even if they begin with --
 
             Exit codes: 0 success, 1 failure, 2 invalid command line, 3 the outcome of the change is unknown.
@@ -97,8 +100,41 @@ public final class AdminCli {
     private static final Command IMPORT = new Command(
             "import FILE", "restore the backup of a group with another name", AdminCommands::importBackup, false);
 
+    private static final Command ABORT_RESTORE = new Command(
+            "abort-restore", "discard a restore that has not taken effect", AdminCommands::abortRestore, false);
+
+    private static final Command GROUPS =
+            new Command("groups", "print the further groups of a Replica", GroupCommands::list, true);
+
+    private static final Command CREATE_GROUP = new Command(
+            "create-group NAME KIND [IDS]",
+            "create a group, on all nodes or on those in ID,ID,...",
+            GroupCommands::create,
+            false);
+
+    private static final Command DROP_GROUP =
+            new Command("drop-group NAME", "delete a group and its data on all nodes", GroupCommands::drop, false);
+
+    private static final Command REPLACE_NODE = new Command(
+            "replace-node OLD NEW [HOST:PORT]",
+            "replace a member in all groups of a Replica",
+            GroupCommands::replaceNode,
+            false);
+
+    /** The actions that {@code --all-groups} selects. */
+    private static final Map<String, Action> FOR_ALL_GROUPS = Map.of(
+            "add-node",
+            GroupCommands::addNode,
+            "remove-node",
+            GroupCommands::removeNode,
+            "backup",
+            GroupCommands::backup,
+            "restore",
+            GroupCommands::restore);
+
     /** The standard commands whose names a service may use for commands of its own. */
-    private static final List<Command> REPLACEABLE = List.of(DRAIN, UNDRAIN, IMPORT, REFUSE);
+    private static final List<Command> REPLACEABLE =
+            List.of(DRAIN, UNDRAIN, IMPORT, REFUSE, ABORT_RESTORE, GROUPS, CREATE_GROUP, DROP_GROUP, REPLACE_NODE);
 
     private static final List<Command> STANDARD = List.of(
             new Command(
@@ -123,7 +159,12 @@ public final class AdminCli {
                     AdminCommands::restore,
                     false),
             IMPORT,
-            REFUSE);
+            ABORT_RESTORE,
+            REFUSE,
+            GROUPS,
+            CREATE_GROUP,
+            DROP_GROUP,
+            REPLACE_NODE);
 
     private final String name;
     private final List<Command> commands;
@@ -156,7 +197,7 @@ public final class AdminCli {
 
     /**
      * Returns this command line with one more command. One named {@code drain}, {@code undrain}, {@code import} or {@code refuse}
-     * replaces the standard command of that name.
+     * replaces the standard command of that name, as does one named after {@code abort-restore} or a command for several groups.
      *
      * @param usage the name and the operands, with optional ones in brackets, such as {@code put KEY [VALUE]}
      * @param help what the command does, in a few words
@@ -215,7 +256,7 @@ public final class AdminCli {
         }
         try {
             var call = Flags.ofCommand(flags -> parse(flags, environment, out, err), args.toArray(String[]::new));
-            call.command().action().run(call.invocation());
+            call.action().run(call.invocation());
             return 0;
         } catch (IllegalArgumentException e) {
             err.println("error: " + e.getMessage());
@@ -230,7 +271,7 @@ public final class AdminCli {
         }
     }
 
-    private record Call(Command command, Invocation invocation) {}
+    private record Call(Action action, Invocation invocation) {}
 
     private Call parse(Flags flags, Map<String, String> environment, PrintStream out, PrintStream err) {
         var at = flags.text("--at");
@@ -241,17 +282,27 @@ public final class AdminCli {
                 ? Optional.of(flags.duration("--timeout", Duration.ZERO))
                 : Optional.<Duration>empty();
         boolean isJson = flags.isOn("--json");
+        boolean isForAll = flags.isOn("--all-groups");
+        boolean resumes = flags.isOn("--resume");
         var words = flags.operands();
 
         var command = commandOf(words);
-        if (isJson && !command.isReport()) {
-            throw new IllegalArgumentException("--json is only for status and members");
+        var action = actionOf(command, isForAll, resumes);
+        if (group.isPresent()
+                && (isForAll
+                        || List.of(GROUPS, CREATE_GROUP, DROP_GROUP, REPLACE_NODE)
+                                .contains(command))) {
+            throw new IllegalArgumentException(
+                    "--group selects one group, but this command concerns the whole cluster");
+        }
+        if (isJson && !command.isReport() && !isForAll && !command.equals(REPLACE_NODE)) {
+            throw new IllegalArgumentException("--json is only for status and members, and for commands on all groups");
         }
         var nodes = clusterAt(at, environment).withCredentials(credentials);
         var cluster = group.map(nodes::withGroup).orElse(nodes);
         var usual = command.isReport() ? AdminCommands.STATUS_TIMEOUT : cluster.timeout();
         return new Call(
-                command,
+                action,
                 new Invocation(
                         words.subList(1, words.size()),
                         cluster.withTimeout(timeout.orElse(usual)),
@@ -259,6 +310,18 @@ public final class AdminCli {
                         isJson,
                         out,
                         err));
+    }
+
+    private static Action actionOf(Command command, boolean isForAll, boolean resumes) {
+        if (resumes && !(isForAll && command.name().equals("restore"))) {
+            throw new IllegalArgumentException(
+                    "--resume is only for restore --all-groups; other commands resume when they are repeated");
+        }
+        var action = isForAll && !command.equals(REPLACE_NODE) ? FOR_ALL_GROUPS.get(command.name()) : command.action();
+        if (action == null) {
+            throw new IllegalArgumentException("--all-groups is only for add-node, remove-node, backup and restore");
+        }
+        return resumes ? GroupCommands::resumeRestore : action;
     }
 
     private Command commandOf(List<String> words) {

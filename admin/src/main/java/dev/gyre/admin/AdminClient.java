@@ -7,6 +7,8 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.GroupRequest;
+import dev.gyre.raft.catalogue.CatalogueRequest;
+import dev.gyre.raft.catalogue.GroupRecord;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.Maintenance;
@@ -15,6 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -78,9 +82,9 @@ public final class AdminClient implements AutoCloseable {
     private final Cluster cluster;
     private final Requests requests;
 
-    private AdminClient(Cluster cluster, Fallback fallback) {
+    private AdminClient(Cluster cluster, Requests requests) {
         this.cluster = cluster;
-        this.requests = new Requests(cluster, fallback);
+        this.requests = requests;
     }
 
     /** Returns a client, which connects at its first request. */
@@ -90,7 +94,7 @@ public final class AdminClient implements AutoCloseable {
 
     /** Returns a client that uses {@code fallback} when a node does not know a request. */
     public static AdminClient of(Cluster cluster, Fallback fallback) {
-        return new AdminClient(cluster, fallback);
+        return new AdminClient(cluster, new Requests(cluster, fallback));
     }
 
     /**
@@ -247,6 +251,17 @@ public final class AdminClient implements AutoCloseable {
         return transfer(progress).restore(file, true);
     }
 
+    /**
+     * Discards the upload of a restore that has not replaced the state yet, and returns whether there was one.
+     *
+     * @since 0.4.0
+     */
+    public boolean abortRestore() {
+        return ((GroupRequest.AbortRestoreOk)
+                        requests.call(new GroupRequest.AbortRestore(requests.group()), cluster.timeout()))
+                .discarded();
+    }
+
     private BackupTransfer transfer(Progress progress) {
         return new BackupTransfer(requests, cluster.timeout(), cluster.timeout().plus(WHOLE_STATE_TIME), progress);
     }
@@ -261,6 +276,84 @@ public final class AdminClient implements AutoCloseable {
      */
     public void refuse(long index) {
         var unused = requests.call(new GroupRequest.Refuse(requests.group(), index), cluster.timeout());
+    }
+
+    /**
+     * Returns the names of the further groups of a cluster of {@code Replica}s, in ascending order. This requires the read role.
+     *
+     * @since 0.4.0
+     */
+    public List<String> groups() {
+        return records().values().stream()
+                .filter(group -> !group.dropped())
+                .map(GroupRecord::name)
+                .toList();
+    }
+
+    SortedMap<String, GroupRecord> records() {
+        var records = new TreeMap<String, GroupRecord>();
+        CatalogueRequest.Listing page;
+        do {
+            var request = new CatalogueRequest.ListGroups(records.isEmpty() ? "" : records.lastKey());
+            page = (CatalogueRequest.Listing) Requests.withoutEffect(() -> requests.call(request));
+            page.groups().forEach(group -> records.put(group.name(), group));
+        } while (page.hasMore());
+        return records;
+    }
+
+    /**
+     * Creates a further group as {@code Replica.createGroup} does, and waits until it is founded. The call can safely be repeated.
+     *
+     * @param kind a kind of group that the nodes host
+     * @param founders the first members, which are by default all voters of the main group
+     * @return false if the group was found to exist
+     * @since 0.4.0
+     */
+    public boolean createGroup(String name, String kind, String... founders) {
+        return ((CatalogueRequest.Done) requests.call(new CatalogueRequest.Create(name, kind, List.of(founders))))
+                .changed();
+    }
+
+    /**
+     * Deletes a further group with all its data as {@code Replica.dropGroup} does, and returns whether it was found.
+     *
+     * @since 0.4.0
+     */
+    public boolean dropGroup(String name) {
+        return ((CatalogueRequest.Done) requests.call(new CatalogueRequest.Drop(name))).changed();
+    }
+
+    /**
+     * Returns the operations on all groups of the cluster, which can be used until this client is closed.
+     *
+     * @since 0.4.0
+     */
+    public AllGroups allGroups(AllGroups.Listener listener) {
+        return new AllGroups(cluster, inGroup(AllGroups.MAIN), listener);
+    }
+
+    /** Returns a client for another group, which shares the connections of this one and must not be closed. */
+    AdminClient inGroup(String name) {
+        var other = cluster.withGroup(name);
+        return new AdminClient(other, new Requests(other, requests));
+    }
+
+    /** Returns the voters according to a node that knows a leader. One that waits to be added, or was removed, does not. */
+    List<String> voters() {
+        var first = status();
+        if (first.leader().isPresent()) {
+            return first.voters();
+        }
+        var latest = first;
+        for (var node : cluster.nodes()) {
+            try (var other = of(node)) {
+                if (Outcome.attempt(other::status) instanceof Outcome.Ok<Admin.StatusOk>(var status)
+                        && status.commitIndex() > latest.commitIndex()) {
+                    latest = status;
+                }
+            }
+        }
+        return latest.voters();
     }
 
     /** Sends a request that may take long, but does not wait that long for a cluster that cannot be reached. */

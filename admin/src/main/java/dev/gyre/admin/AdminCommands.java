@@ -155,6 +155,12 @@ final class AdminCommands {
         }
     }
 
+    static void abortRestore(Invocation run) {
+        try (var admin = run.admin(run.cluster())) {
+            run.out().println(admin.abortRestore() ? "the restore is aborted" : "no restore is in progress");
+        }
+    }
+
     static void refuse(Invocation run) {
         var operand = run.operands().getFirst();
         if (!operand.matches("[0-9]{1,18}")) {

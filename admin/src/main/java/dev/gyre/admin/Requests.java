@@ -7,6 +7,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.net.NetClient;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.GroupRequest;
+import dev.gyre.raft.catalogue.CatalogueRequest;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.Maintenance;
 import java.time.Duration;
@@ -27,6 +28,7 @@ final class Requests implements AutoCloseable {
     private final NetClient<Admin> mainGroup;
     private final NetClient<GroupRequest> anyGroup;
     private final NetClient<Maintenance> maintenance;
+    private final NetClient<CatalogueRequest> catalogue;
 
     Requests(Cluster cluster, AdminClient.Fallback fallback) {
         this.cluster = cluster;
@@ -34,6 +36,25 @@ final class Requests implements AutoCloseable {
         mainGroup = cluster.connect(Admin.class);
         anyGroup = cluster.connect(GroupRequest.class);
         maintenance = cluster.connect(Maintenance.class);
+        catalogue = cluster.connect(CatalogueRequest.class);
+    }
+
+    /** Creates the requests of another group, on the same connections. */
+    Requests(Cluster cluster, Requests shared) {
+        this.cluster = cluster;
+        fallback = shared.fallback;
+        mainGroup = shared.mainGroup;
+        anyGroup = shared.anyGroup;
+        maintenance = shared.maintenance;
+        catalogue = shared.catalogue;
+    }
+
+    /** Sends a request to the catalogue of groups. Only a listing is repeated after an unknown outcome. */
+    CatalogueRequest call(CatalogueRequest request) {
+        var reply = request instanceof CatalogueRequest.ListGroups
+                ? catalogue.ask(request, cluster.timeout())
+                : catalogue.call(request, cluster.timeout());
+        return replyOf(reply.join(), "its service is not a Replica");
     }
 
     /** Returns the name of the group as a {@link GroupRequest} has it. */
@@ -176,5 +197,6 @@ final class Requests implements AutoCloseable {
         mainGroup.close();
         anyGroup.close();
         maintenance.close();
+        catalogue.close();
     }
 }

@@ -20,7 +20,8 @@ public enum HostedProgram {
     STREAM_COUNT,
     KEY_LIST_SERVER,
     KEY_LIST_CLIENT,
-    KV_SERVER;
+    KV_SERVER,
+    GROUPS_SERVER;
 
     /** Runs a program until its input ends, and returns its exit code. */
     public int run(Path data, InputStream in, OutputStream out) throws IOException {
@@ -37,6 +38,7 @@ public enum HostedProgram {
             case KEY_LIST_SERVER -> NetPrograms.serveKeyList(data, in, out);
             case KEY_LIST_CLIENT -> NetPrograms.appendKeys(in, out);
             case KV_SERVER -> NetPrograms.serveKv(data, in, out);
+            case GROUPS_SERVER -> GroupsServer.run(data, in);
         };
     }
 }

@@ -166,6 +166,7 @@ class LayersTest {
         assertLayers(
                 "dev.gyre.raft",
                 "replicated.facade",
+                "catalogue",
                 "adapter",
                 "engine",
                 "admin",

@@ -2,12 +2,14 @@ package dev.gyre.raft;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Farewell;
+import dev.gyre.core.Internal;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Promise;
 import dev.gyre.core.StorageException;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.group.Group;
 import dev.gyre.raft.node.GroupMultiplexer;
+import dev.gyre.raft.node.Placement;
 import dev.gyre.raft.shared.GroupCensus;
 import java.util.List;
 import java.util.Optional;
@@ -199,6 +201,19 @@ public final class RaftGroups<S> {
      */
     public <E> RaftService<E> add(RaftOptions<E> options, Function<RaftEvent<E>, S> toSignal) {
         return new RaftService<>(multiplexer, multiplexer.add(service, options, toSignal));
+    }
+
+    /**
+     * Adds a group like {@link #add}, whose founders are not known yet.
+     *
+     * @hidden
+     * @since 0.4.0
+     */
+    @Internal
+    @SuppressWarnings("exports")
+    public <E> RaftService<E> addPlaced(
+            RaftOptions<E> options, Function<RaftEvent<E>, S> toSignal, Placement placement) {
+        return new RaftService<>(multiplexer, multiplexer.add(service, options, toSignal, placement));
     }
 
     /**

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -188,13 +189,87 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
     }
 
     /**
+     * Makes this node run the {@linkplain #createGroup created} groups of a kind of which it is a member, now and in the
+     * future. Call this at every node, after each start. The groups start when the node has reached a majority of the cluster.
+     *
+     * @param kind 1 to 64 ASCII letters, digits, {@code _} and {@code -}
+     * @throws IllegalArgumentException if the kind is malformed or already hosted, or the machine cannot be stored
+     * @throws IllegalStateException if the node has stopped
+     * @since 0.4.0
+     */
+    public <D, Q, T extends Machine<D, Q>> void hostGroups(String kind, ReplicaSpec<D, Q, T> spec) {
+        host(kind, spec, (name, started) -> {});
+    }
+
+    /**
+     * Hosts a kind like {@link #hostGroups(String, ReplicaSpec)}, for a program that reads the machines or has tasks for their leaders.
+     *
+     * @param onStart receives the name and the replica of each group that starts at this node, on a new virtual thread. The
+     *     replica {@linkplain #ended ends} when the group is dropped. Closing it stops the group at this node until the next start.
+     * @since 0.4.0
+     */
+    public <D, Q, T extends Machine<D, Q>> void hostGroups(
+            String kind, ReplicaSpec<D, Q, T> spec, BiConsumer<String, Replica<D, Q, T>> onStart) {
+        host(kind, spec, (name, started) -> {
+            var replica = replicaOf(started);
+            Thread.startVirtualThread(() -> onStart.accept(name, replica));
+        });
+    }
+
+    private <D, Q, T extends Machine<D, Q>> void host(
+            String kind, ReplicaSpec<D, Q, T> spec, BiConsumer<String, ReplicaService<D, Q, T>> onStart) {
+        var unused = startOnNode("the groups of the kind \"" + kind + "\"", () -> {
+            service.hostGroups(kind, spec, onStart);
+            return kind;
+        });
+    }
+
+    /**
+     * Creates a further group in the cluster, with a machine, a log and a leader of its own. Call this at any one node. The
+     * cluster remembers the group until it is {@linkplain #dropGroup dropped}, and never founds it again, even if all its logs are lost.
+     *
+     * <p>The call can safely be repeated. The future fails with {@link RaftProblem#GROUP_EXISTS} if the name belongs to another kind,
+     * and with {@link RaftProblem#GROUP_BEING_DELETED} if a node has yet to delete an earlier group of this name.
+     *
+     * @param name 1 to 64 ASCII letters, digits, {@code _} and {@code -}, other than {@code raft}
+     * @param kind a kind that this node and the founders {@linkplain #hostGroups(String, ReplicaSpec) host}
+     * @param founders the first members, which are by default all present voters of the main group
+     * @return a future that succeeds when the group has been founded. Its value is true for at most one call, and false if the group was found to exist.
+     * @since 0.4.0
+     */
+    public CompletableFuture<Boolean> createGroup(String name, String kind, String... founders) {
+        var copy = founders.clone();
+        return bridge.call(() -> service.createGroup(name, kind, copy));
+    }
+
+    /**
+     * Deletes a further group with all its data, at every member of the main group. A node that is down does so when it
+     * returns. A program that still {@linkplain #addGroup(String, ReplicaSpec) adds} the name afterwards creates a new, empty group.
+     *
+     * @return a future of whether the group was found, which succeeds when the nodes that are alive have deleted it
+     * @since 0.4.0
+     */
+    public CompletableFuture<Boolean> dropGroup(String name) {
+        return bridge.call(() -> service.dropGroup(name));
+    }
+
+    /**
+     * Returns a future of the names of the cluster's further groups, in ascending order.
+     *
+     * @since 0.4.0
+     */
+    public CompletableFuture<List<String>> groups() {
+        return bridge.call(service::groups);
+    }
+
+    /**
      * Starts a further group in this replica's node, with a machine, a log and a leader of its own. The groups of a node
      * share its port, its connections and its syncs, so it can have a thousand. Commands of different groups are not
      * ordered relative to each other.
      *
-     * <p>The set of groups is not replicated: add a group at each of its members, and again after every start. A new
-     * group is founded by the node's peers, unless the node was started with {@code --join}. Members are added and
-     * removed for each group separately. Closing the result stops only that group at this node, and keeps its files.
+     * <p>Add the group at each of its members, and again after every start; a {@linkplain #createGroup created} group needs
+     * neither. A group that the cluster does not know yet is founded by the present voters of the main group, of which a
+     * majority must be running. Closing the result stops only that group at this node, and keeps its files.
      * Closing the node's first replica stops all its groups.
      *
      * <p>A node that has entered the cluster on an empty folder may have lost the group's log. It helps to found the group
@@ -224,15 +299,24 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
 
     private <D, Q, T extends Machine<D, Q>> Replica<D, Q, T> addGroup(
             String name, ReplicaSpec<D, Q, T> spec, Optional<List<String>> founders) {
+        return startOnNode("the group \"" + name + "\"", () -> replicaOf(service.addGroup(name, spec, founders)));
+    }
+
+    /** Returns the handle of a further group that has just been added. It runs on the node's thread. */
+    private <D, Q, T extends Machine<D, Q>> Replica<D, Q, T> replicaOf(ReplicaService<D, Q, T> added) {
+        var part = node.part(() -> service.host().stop(added.member()));
+        service.host().ended(added.member()).whenDone(stopped -> part.ended().complete(null));
+        return of(nodeId, part, added);
+    }
+
+    private <T> T startOnNode(String what, Supplier<T> start) {
         try {
-            var added = inspect(() -> service.addGroup(name, spec, founders)).join();
-            return of(nodeId, node.part(() -> service.host().stop(added.member())), added);
+            return inspect(start).join();
         } catch (CompletionException e) {
             var cause = Objects.requireNonNullElse(e.getCause(), e);
             throw cause instanceof IllegalArgumentException
                     ? new IllegalArgumentException(cause.getMessage(), cause)
-                    : new IllegalStateException(
-                            "the group \"" + name + "\" cannot start: " + cause.getMessage(), cause);
+                    : new IllegalStateException(what + " cannot start: " + cause.getMessage(), cause);
         }
     }
 
@@ -247,7 +331,8 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
 
     /**
      * Deletes the log and the machine's folder of a further group at this node, where its replica must have been closed.
-     * To delete a group for good, do so at every member. If the node stops before the future succeeds, call this again.
+     * The cluster forgets a group that was {@linkplain #addGroup(String, ReplicaSpec) added} when a majority of its voters has
+     * done so; {@link #dropGroup} deletes any group everywhere. Unless the future succeeds, call this again.
      *
      * @return a future of whether this node had a log of that group
      * @since 0.3.0

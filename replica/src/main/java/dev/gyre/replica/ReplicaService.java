@@ -13,6 +13,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
+import dev.gyre.raft.catalogue.GroupRecord;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.replica.client.ClientCore;
 import dev.gyre.replica.client.LocalTransport;
@@ -24,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -111,6 +113,62 @@ public final class ReplicaService<C, R, S extends Machine<C, R>> implements Serv
         var program = spec.program();
         return new ReplicaService<>(
                 node, host, host.start(name, founders, program, spec.settings(program)), program.codecs());
+    }
+
+    /**
+     * Makes this node run the groups of a kind, as {@link Replica#hostGroups(String, ReplicaSpec, BiConsumer)} does.
+     *
+     * @param onStart receives the name and the replica of each group when it starts, on the node's thread
+     * @since 0.4.0
+     */
+    public <D, Q, T extends Machine<D, Q>> void hostGroups(
+            String kind, ReplicaSpec<D, Q, T> spec, BiConsumer<String, ReplicaService<D, Q, T>> onStart) {
+        var unused = spec.program(); // refuses a machine that cannot be stored
+        hostGroups(kind, name -> spec, onStart);
+    }
+
+    /**
+     * Makes this node run the groups of a kind, each with the definition that a function returns for its name.
+     *
+     * @since 0.4.0
+     */
+    public <D, Q, T extends Machine<D, Q>> void hostGroups(
+            String kind,
+            Function<String, ReplicaSpec<D, Q, T>> specs,
+            BiConsumer<String, ReplicaService<D, Q, T>> onStart) {
+        host.catalogue().host(kind, name -> onStart.accept(name, addGroup(name, specs.apply(name))));
+    }
+
+    /**
+     * Creates a group in the cluster, as {@link Replica#createGroup} does.
+     *
+     * @since 0.4.0
+     */
+    public Promise<Boolean> createGroup(String name, String kind, String... founders) {
+        return node.guarded(host.catalogue().create(name, kind, List.of(founders)));
+    }
+
+    /**
+     * Deletes a group in the whole cluster, as {@link Replica#dropGroup} does.
+     *
+     * @since 0.4.0
+     */
+    public Promise<Boolean> dropGroup(String name) {
+        return node.guarded(host.catalogue().drop(name));
+    }
+
+    /**
+     * Returns a promise of the names of the cluster's further groups, in ascending order.
+     *
+     * @since 0.4.0
+     */
+    public Promise<List<String>> groups() {
+        return node.guarded(host.catalogue()
+                .list()
+                .map(all -> all.values().stream()
+                        .filter(group -> !group.dropped())
+                        .map(GroupRecord::name)
+                        .toList()));
     }
 
     /** Returns the client through which this node submits commands of its own, with all roles. */

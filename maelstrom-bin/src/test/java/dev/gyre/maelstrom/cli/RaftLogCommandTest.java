@@ -145,8 +145,10 @@ class RaftLogCommandTest extends CommandLineTest {
         assertThat(command("raft-log FOLDER/n1")).isZero();
         assertThat(out()).contains("value40", "members: voters n1", "group      number ");
 
-        assertThat(command("raft-recover FOLDER/n1 --accept-loss")).isEqualTo(254);
-        assertThat(err()).contains("n1-before-recovery already exists");
+        assertThat(command("raft-recover FOLDER/n1 --accept-loss")).as(err()).isZero();
+        assertThat(folder().resolve("n1-before-recovery").resolve("raft." + SEGMENT))
+                .hasBinaryContent(before);
+        assertThat(folder().resolve("n1-before-recovery-2")).isNotEmptyDirectory();
     }
 
     @ParameterizedTest

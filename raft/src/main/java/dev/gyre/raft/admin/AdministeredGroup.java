@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -37,6 +38,7 @@ public final class AdministeredGroup {
     private final SortedMap<String, AdministeredGroup> further;
     private final LeaderRequests leaderRequests;
     private @Nullable StateAdmin state;
+    private Function<List<String>, Promise<?>> follower = Promises::ok;
 
     private LongFunction<Promise<?>> refusals = index -> {
         throw new RpcError(ErrorCode.NOT_SUPPORTED, "only a Replica can refuse a command that is in its log");
@@ -72,6 +74,17 @@ public final class AdministeredGroup {
 
     public Peers peers() {
         return peers;
+    }
+
+    /** Delays the reply to each change of the members until {@code other}, which receives the voters, has followed it. */
+    public void followedBy(Function<List<String>, Promise<?>> other) {
+        follower = other;
+    }
+
+    private Promise<Admin> followed(Promise<Admin> change) {
+        return Promises.andThen(
+                change,
+                reply -> follower.apply(((Admin.MembersOk) reply).voters()).map(done -> reply));
     }
 
     /** Enables backups and restores. */
@@ -178,8 +191,8 @@ public final class AdministeredGroup {
         return node.<Admin>guarded(
                 switch (request) {
                     case Admin.Status() -> Promise.of(new Outcome.Ok<>(report().status()));
-                    case Admin.AddMember add -> leaderRequests.add(add, mayForward);
-                    case Admin.RemoveMember remove -> leaderRequests.remove(remove, mayForward);
+                    case Admin.AddMember add -> followed(leaderRequests.add(add, mayForward));
+                    case Admin.RemoveMember remove -> followed(leaderRequests.remove(remove, mayForward));
                     case Admin.Transfer transfer -> leaderRequests.transfer(transfer, mayForward);
                     case Admin.Backup(long id, int offset) ->
                         Promises.andThen(state().readBackup(id, offset), part -> backupOk(part, offset));

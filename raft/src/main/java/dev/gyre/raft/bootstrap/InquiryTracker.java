@@ -184,7 +184,8 @@ final class InquiryTracker {
         }
         return Optional.of(
                 rule instanceof FoundingRule.Postponed
-                        ? "it has yet to find its place in its main group. Start the other nodes"
+                        ? "it has yet to find its place in its main group, or the catalogue says that the group was founded."
+                                + " Start the other nodes. If all logs of the group are lost, drop it, create it again, and restore a backup"
                         : "it waits for answers from " + missingAnswers() + ". Start them and add the group there."
                                 + " If they are gone for good, remove them from the main group, delete this group, and add it with other founders");
     }

@@ -62,7 +62,12 @@ final class FoundingPolicy {
     Supplier<FoundingRule> rule() {
         // With EXISTING, a group of the factory has founders only if an earlier run has left them in an empty log.
         boolean isIndependent = main == null || (isStarting && clusterState != ClusterState.EXISTING);
-        return () -> isIndependent || main == null ? ruleOfFlag() : main.ruleForFurtherGroups();
+        return () -> isIndependent ? ruleOfFlag() : ruleOfMain();
+    }
+
+    /** Returns the present rule for a group that may be younger than the cluster. */
+    FoundingRule ruleOfMain() {
+        return main == null ? ruleOfFlag() : main.ruleForFurtherGroups();
     }
 
     private FoundingRule ruleOfFlag() {

@@ -17,6 +17,7 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.group.Group;
+import dev.gyre.raft.shared.ClusterState;
 import dev.gyre.raft.shared.EventLoop;
 import dev.gyre.raft.shared.GroupCensus;
 import dev.gyre.raft.shared.MessageSizeLimit;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -152,6 +154,15 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
      */
     public <E, S> Group<E> add(
             NodeContext<?, S> service, RaftOptions<E> requested, Function<RaftEvent<E>, S> toSignal) {
+        return add(service, requested, toSignal, null);
+    }
+
+    /** Adds a group whose initial members come from a placement, if there is one, and not from its options. */
+    public <E, S> Group<E> add(
+            NodeContext<?, S> service,
+            RaftOptions<E> requested,
+            Function<RaftEvent<E>, S> toSignal,
+            @Nullable Placement placement) {
         if (groups.containsKey(requested.group())) {
             throw new IllegalArgumentException("this node already has a group \"" + requested.group()
                     + "\"; choose another name with RaftOptions.named");
@@ -166,11 +177,14 @@ public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
         if (options.durability().isDurable()) {
             resumeDeletions();
         }
-        var resources =
-                shared.forGroup(name, absentGroups.added(name), foundingPolicy.clusterState(), foundingPolicy.rule());
+        var resources = shared.forGroup(
+                name,
+                absentGroups.added(name),
+                placement == null ? foundingPolicy.clusterState() : ClusterState.UNSTATED,
+                placement == null ? foundingPolicy.rule() : () -> placement.rule(foundingPolicy.ruleOfMain()));
         var group = new Group<>(options, resources, events, this::leadershipChanged);
         SimulatedRaft.show(group, SimulationHooks.of(node));
-        var added = new HostedGroup<>(group, resources, logs.of(options), members);
+        var added = new HostedGroup<>(group, resources, logs.of(options), members, placement);
         try {
             queues.afterQueued(name, () -> start(added));
         } catch (RuntimeException e) {

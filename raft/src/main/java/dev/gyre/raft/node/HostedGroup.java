@@ -40,13 +40,22 @@ final class HostedGroup<E> {
     private final GroupLogs.Log<E> log;
     private final Membership members;
     private final @Nullable JoinProtocol<E> join;
+    private final @Nullable Placement placement;
+    private boolean isUnplaced;
     private boolean isRetired;
 
     /**
      * @param resources those of this group alone
      * @param members the initial members, which apply only if the log is new
+     * @param placement supplies the initial members instead
      */
-    HostedGroup(Group<E> group, SharedResources resources, GroupLogs.Log<E> log, Membership members) {
+    HostedGroup(
+            Group<E> group,
+            SharedResources resources,
+            GroupLogs.Log<E> log,
+            Membership members,
+            @Nullable Placement placement) {
+        this.placement = placement;
         this.group = group;
         this.resources = resources;
         this.log = log;
@@ -73,21 +82,35 @@ final class HostedGroup<E> {
     void start() {
         if (join != null) {
             join.start(log.exists(), log::discard);
-        } else {
+        } else if (placement == null || log.exists()) {
             open();
+        } else {
+            place(placement);
         }
     }
 
+    private void place(Placement source) {
+        isUnplaced = true;
+        source.place(founders -> resources.loop().runVital(() -> {
+            if (!isRetired) {
+                isUnplaced = false;
+                var storage = log.open(founders);
+                storage.recovered()
+                        .whenDone(state -> resources.loop().runVital(() -> group.start(storage, state.orThrow())));
+            }
+        }));
+    }
+
     private void open() {
-        var storage = log.open(members);
+        var storage = log.open(placement == null ? members : Membership.NONE);
         storage.recovered()
                 .whenDone(outcome -> resources.loop().runVital(() -> {
                     var state = outcome.orThrow();
-                    if (!members.all().isEmpty() && hasOnlyWaited(storage, state)) {
+                    if (isUnused(storage, state) && (placement != null || hasOnlyWaited(state))) {
                         storage.close()
                                 .whenDone(closed -> resources.loop().runVital(() -> {
                                     log.discard();
-                                    open();
+                                    start();
                                 }));
                     } else {
                         group.start(storage, state);
@@ -96,9 +119,12 @@ final class HostedGroup<E> {
     }
 
     /** Returns whether a log was created by a node that waited in vain to be added, and so can never found the group. */
-    private static boolean hasOnlyWaited(LogStorage<?> storage, PersistedState<?> state) {
-        return state.snapshot().membership().all().isEmpty()
-                && state.snapshot().last().index() == 0
+    private boolean hasOnlyWaited(PersistedState<?> state) {
+        return !members.all().isEmpty() && state.snapshot().membership().all().isEmpty();
+    }
+
+    private static boolean isUnused(LogStorage<?> storage, PersistedState<?> state) {
+        return state.snapshot().last().index() == 0
                 && state.entries().isEmpty()
                 && state.hardState().equals(HardState.INITIAL)
                 && storage.identity().equals(GroupIdentity.NONE)
@@ -107,6 +133,19 @@ final class HostedGroup<E> {
 
     /** Handles a message. Returns false if it is refused because its sender is not a member. */
     boolean receive(String src, RaftWire.OfGroup message) {
+        if (isUnplaced && placement != null) {
+            if (message instanceof RaftWire.OfLeader) {
+                placement.leaderHeard();
+            } else if (message instanceof RaftWire.RaftPreVote request && request.needsAll() != null) {
+                resources
+                        .node()
+                        .network()
+                        .send(
+                                src,
+                                request.replyWithoutLog(resources.foundingTerm().get(), RaftWire.Founding.NO));
+            }
+            return true;
+        }
         return (join != null && join.intercepts(src, message)) || group.receive(src, message);
     }
 

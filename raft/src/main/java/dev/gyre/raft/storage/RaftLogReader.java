@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -29,6 +30,9 @@ public final class RaftLogReader {
 
     private static final Pattern FILE = Pattern.compile("(?:(.+)\\.)?(log|snapshot|incoming)-[0-9a-f-]+");
 
+    /** It bounds the files that are replayed in memory at one time. */
+    private static final int GROUPS_PER_PASS = 32;
+
     private final Storage files;
     private final String prefix;
 
@@ -39,8 +43,26 @@ public final class RaftLogReader {
      * @param group the name of the group, {@code raft} by default, or an empty string for files without a group prefix
      */
     public RaftLogReader(Storage storage, String group) {
+        this(group, RecoveredStorageView.of(storage));
+    }
+
+    private RaftLogReader(String group, Storage recovered) {
         prefix = group.isEmpty() ? "" : group + ".";
-        files = new ReadOnlyGroupFiles(RecoveredStorageView.of(storage), prefix);
+        files = new ReadOnlyGroupFiles(recovered, prefix);
+    }
+
+    /**
+     * Passes a reader of each group to an action. The readers share their passes over the journal.
+     *
+     * @since 0.4.0
+     */
+    public static void forEach(Storage storage, List<String> groups, BiConsumer<String, RaftLogReader> action) {
+        for (int from = 0; from < groups.size(); from += GROUPS_PER_PASS) {
+            var recovered = RecoveredStorageView.of(storage);
+            for (var group : groups.subList(from, Math.min(groups.size(), from + GROUPS_PER_PASS))) {
+                action.accept(group, new RaftLogReader(group, recovered));
+            }
+        }
     }
 
     /**

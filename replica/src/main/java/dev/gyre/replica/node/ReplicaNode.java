@@ -4,6 +4,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
@@ -15,13 +16,14 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.AdministeredGroup;
+import dev.gyre.raft.admin.GroupProblems;
 import dev.gyre.raft.admin.NodeAdmin;
 import dev.gyre.raft.admin.Promises;
+import dev.gyre.raft.catalogue.Catalogue;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.engine.Engine;
 import dev.gyre.raft.engine.State;
 import dev.gyre.raft.replicated.ReplicaFlags;
-import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.replica.Machine;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.state.Entry;
@@ -71,8 +73,12 @@ public final class ReplicaNode {
     /** The groups whose machines are still open, although they have been told to stop. */
     private final SortedSet<String> stopping = new TreeSet<>();
 
+    /** For each further group in {@link #members}, the promise that its machine has been closed. */
+    private final SortedMap<String, Promise<Boolean>> ends = new TreeMap<>();
+
     private @Nullable RaftGroups<Runnable> groups;
     private @Nullable NodeAdmin admin;
+    private @Nullable Catalogue catalogue;
 
     /** Embeds the protocol of Java clients in a node that is being constructed. */
     public ReplicaNode(NodeContext<ReplicaProtocol, Runnable> node) {
@@ -93,6 +99,7 @@ public final class ReplicaNode {
             public RaftService<Entry> addRaft(RaftOptions<Entry> options, Consumer<RaftEvent<Entry>> events) {
                 var raft = RaftService.embed(node, options, event -> () -> events.accept(event));
                 groups = raft.groupsIn(node);
+                catalogue = new Catalogue(node, raft, ReplicaNode.this::stopAndDelete);
                 return raft;
             }
 
@@ -100,6 +107,7 @@ public final class ReplicaNode {
             public AdministeredGroup administer(
                     RaftService<?> raft, RaftOptions<?> options, Supplier<List<Problem>> problems) {
                 admin = NodeAdmin.embed(node, raft, options, () -> withFurtherProblems(problems.get()));
+                admin.main().followedBy(catalogue()::followed);
                 return admin.main();
             }
         };
@@ -119,7 +127,7 @@ public final class ReplicaNode {
         var host = new Member.Host() {
             @Override
             public RaftService<Entry> addRaft(RaftOptions<Entry> options, Consumer<RaftEvent<Entry>> events) {
-                return groups().add(options, event -> () -> {
+                return catalogue().add(options, founders, event -> {
                     if (members.containsKey(name)) { // otherwise its machine could not be opened
                         events.accept(event);
                     }
@@ -133,18 +141,18 @@ public final class ReplicaNode {
             }
         };
         try {
-            return start(name, host, options, program, settings);
+            var member = start(name, host, options, program, settings);
+            ends.put(name, new Promise<>());
+            return member;
         } catch (RuntimeException e) {
             admin().remove(name);
-            groups().stop(name);
+            catalogue().stop(name);
             throw e;
         }
     }
 
     private void requireUnused(String name) {
-        if (name.isEmpty() || name.equals(MAIN_GROUP)) {
-            throw new IllegalArgumentException("\"" + name + "\" stands for the main group, and not for a further one");
-        }
+        catalogue().checkName(name);
         if (members.containsKey(name)) {
             throw new IllegalArgumentException(
                     node.nodeId() + " is running a group \"" + name + "\": close its replica first");
@@ -197,6 +205,10 @@ public final class ReplicaNode {
         return Objects.requireNonNull(groups);
     }
 
+    public Catalogue catalogue() {
+        return Objects.requireNonNull(catalogue);
+    }
+
     private NodeAdmin admin() {
         return Objects.requireNonNull(admin);
     }
@@ -205,19 +217,36 @@ public final class ReplicaNode {
     public Promise<Boolean> stop(Member<?, ?, ?> member) {
         var name = member.address();
         if (!member.equals(members.get(name)) || !stopping.add(name)) {
-            return Promises.ok(false);
+            return ended(member);
         }
         admin().remove(name);
-        return Promises.andThen(groups().stop(name), stopped -> member.stop()).map(closed -> {
-            stopping.remove(name);
-            members.remove(name);
-            return true;
-        });
+        return Promises.andThen(catalogue().stop(name), stopped -> member.stop())
+                .map(closed -> {
+                    stopping.remove(name);
+                    members.remove(name);
+                    Objects.requireNonNull(ends.remove(name)).complete(new Outcome.Ok<>(true));
+                    return true;
+                });
     }
 
-    /** Deletes the files of a further group that is not running, and returns a promise of whether it had a log. */
+    /** Returns a promise that a further group has stopped, because it was closed or dropped. */
+    public Promise<Boolean> ended(Member<?, ?, ?> member) {
+        var end = member.equals(members.get(member.address())) ? ends.get(member.address()) : null;
+        return end == null ? Promises.ok(false) : end;
+    }
+
+    private Promise<Boolean> stopAndDelete(String name) {
+        var member = members.get(name);
+        return member == null ? deleteFiles(name) : Promises.andThen(stop(member), stopped -> stopAndDelete(name));
+    }
+
+    /** Deletes this node's replica of a further group that is not running, and returns a promise of whether it had a log. */
     public Promise<Boolean> delete(String name) {
-        var unused = RaftOptions.of(EntryCodec.bytes()).named(name); // a valid name cannot lead out of the data folder
+        return Promises.andThen(
+                deleteFiles(name), hadLog -> catalogue().discarded(name).map(recorded -> hadLog));
+    }
+
+    private Promise<Boolean> deleteFiles(String name) {
         requireUnused(name);
         var folders = machineFolder(name).stream()
                 .flatMap(folder -> Stream.of(folder, MachineStorage.metadataFolder(folder)))
@@ -253,25 +282,32 @@ public final class ReplicaNode {
     /** Returns the names of the further groups that have a log at this node. */
     public List<String> storedGroups() {
         return groups().storedNames().stream()
-                .filter(name -> !name.equals(MAIN_GROUP))
+                .filter(name -> !name.equals(MAIN_GROUP) && !name.equals(Catalogue.GROUP))
                 .toList();
     }
 
     /** Adds the further groups that do not serve to the problems of the main group, which operators look at. */
     private List<Problem> withFurtherProblems(List<Problem> own) {
         var problems = new ArrayList<>(own);
+        problems.addAll(catalogue().problems());
+        var byGroup = new TreeMap<String, List<Problem>>();
         members.forEach((name, member) -> {
             if (!name.equals(Wire.MAIN) && member.leader().isEmpty()) {
-                problems.add(RaftProblem.NO_LEADER.problem("group " + name + ": " + node.nodeId()
-                        + " knows no leader. If this lasts, check that a majority of its members has added it."
-                        + " A new group may also wait until all nodes run"));
+                byGroup.put(
+                        name,
+                        List.of(RaftProblem.NO_LEADER.problem(node.nodeId()
+                                + " knows no leader. If this lasts, check that a majority of its members has added it."
+                                + " A new group may also wait until all nodes run")));
             }
         });
         var running = new TreeSet<>(groups().names());
         storedGroups().stream()
                 .filter(name -> !running.contains(name))
-                .forEach(name -> problems.add(RaftProblem.GROUP_STOPPED.problem("group " + name + ": it has files at "
-                        + node.nodeId() + ", but is not running there. Add it again, or delete it")));
+                .forEach(name -> byGroup.put(
+                        name,
+                        List.of(RaftProblem.GROUP_STOPPED.problem("it has files at " + node.nodeId()
+                                + ", but is not running there. Add it again, or delete it"))));
+        problems.addAll(GroupProblems.merge(byGroup));
         return problems;
     }
 

@@ -1,0 +1,285 @@
+package dev.gyre.admin;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.RpcError;
+import dev.gyre.raft.RaftProblem;
+import dev.gyre.raft.catalogue.GroupRecord;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.IntStream;
+
+/**
+ * The operations that concern all groups of a cluster of {@code Replica}s; see {@link AdminClient#allGroups}.
+ *
+ * <p>Each method works on several groups at a time, continues after a group has failed, and returns the outcomes by name.
+ * The main group is named {@code raft}. The value of an outcome is false if the group needed no change. An operation that
+ * was interrupted or has failed in part can be repeated. A method throws {@link RpcError} if it cannot list the groups.
+ *
+ * @since 0.4.0
+ */
+public final class AllGroups {
+    static final String MAIN = "raft";
+
+    /** Enough to overlap the round trips and syncs of small groups, without copying many large states at once. */
+    private static final int WORKERS = 8;
+
+    /**
+     * Receives the outcome of each group.
+     *
+     * @since 0.4.0
+     */
+    @FunctionalInterface
+    public interface Listener {
+        /** The listener that ignores all outcomes. */
+        Listener NONE = (group, outcome, total) -> {};
+
+        /** Reports the outcome of one of {@code total} groups. Calls come from various threads, one at a time. */
+        void finished(String group, Outcome<Boolean> outcome, int total);
+    }
+
+    private interface Step {
+        boolean run(String name, AdminClient group) throws IOException;
+    }
+
+    private final Cluster cluster;
+    private final AdminClient main;
+    private final Listener listener;
+
+    AllGroups(Cluster cluster, AdminClient main, Listener listener) {
+        this.cluster = cluster;
+        this.main = main;
+        this.listener = listener;
+    }
+
+    // ---- members
+
+    /**
+     * Adds a node to the main group, and then to every further group.
+     *
+     * @throws RpcError if it cannot be {@linkplain AdminClient#addMember added} to the main group
+     */
+    public SortedMap<String, Outcome<Boolean>> addMember(String node, Optional<String> address) {
+        var unused = furtherGroups(); // fails before any change if the cluster has no catalogue
+        boolean isNew = add(main, node, address);
+        var names = withMain(furtherGroups().keySet());
+        return run(names, names.size(), (name, group) -> name.equals(MAIN) ? isNew : add(group, node, address));
+    }
+
+    /** Removes a node from every further group and, if that has succeeded, from the main group. */
+    public SortedMap<String, Outcome<Boolean>> removeMember(String node) {
+        return retire(node, (name, group) -> remove(group, node));
+    }
+
+    /**
+     * Puts a new node in the place of an old one, which need not be running, in each group that has the old one. Every
+     * group gains the new member before it loses the old one. The old node leaves the main group last, if all others have succeeded.
+     *
+     * @throws IllegalArgumentException if the two ids are equal
+     * @throws RpcError if neither node is a member, or the new one cannot be {@linkplain AdminClient#addMember added} to the main group
+     */
+    public SortedMap<String, Outcome<Boolean>> replaceMember(String oldNode, String newNode, Optional<String> address) {
+        if (oldNode.equals(newNode)) {
+            throw new IllegalArgumentException("the old and the new node are both " + oldNode
+                    + ": to keep an id, start the node on an empty folder with --cluster-state existing");
+        }
+        var unused = furtherGroups(); // fails before any change if the cluster has no catalogue
+        var voters = main.voters();
+        if (!voters.contains(oldNode) && !voters.contains(newNode)) {
+            throw new RpcError(
+                    ErrorCode.PRECONDITION_FAILED,
+                    RaftProblem.NOT_A_MEMBER.problem(oldNode + " is not among the voters " + voters));
+        }
+        add(main, newNode, address);
+        var known = furtherGroups();
+        return retire(oldNode, (name, group) -> {
+            var record = known.get(name);
+            if ((record == null || !record.members().isVoter(oldNode))
+                    && !group.voters().contains(oldNode)) {
+                return remove(group, oldNode);
+            }
+            boolean isAdded = add(group, newNode, address);
+            return remove(group, oldNode) || isAdded;
+        });
+    }
+
+    private SortedMap<String, Outcome<Boolean>> retire(String node, Step step) {
+        var names = furtherGroups().keySet();
+        var outcomes = run(names, names.size() + 1, step);
+        boolean isNeeded = !haveSucceeded(outcomes);
+        outcomes.putAll(run(List.of(MAIN), names.size() + 1, (name, group) -> {
+            if (isNeeded) {
+                throw new RpcError(
+                        ErrorCode.ABORT,
+                        RaftProblem.GROUP_CHANGE_ABORTED.problem(
+                                node + " stays in the main group until it has left all others"));
+            }
+            return remove(group, node);
+        }));
+        // Until now, the node was among the founders of every new group.
+        var created = furtherGroups().keySet();
+        created.removeAll(names);
+        outcomes.putAll(run(created, outcomes.size() + created.size(), step));
+        return outcomes;
+    }
+
+    private static boolean add(AdminClient group, String node, Optional<String> address) {
+        return changes(() -> group.addMember(node, address), RaftProblem.ALREADY_A_MEMBER);
+    }
+
+    private static boolean remove(AdminClient group, String node) {
+        return changes(() -> group.removeMember(node), RaftProblem.NOT_A_MEMBER);
+    }
+
+    private static boolean changes(Runnable request, RaftProblem redundant) {
+        try {
+            request.run();
+            return true;
+        } catch (RpcError e) {
+            if (e.code().equals(ErrorCode.PRECONDITION_FAILED) && e.problem().is(redundant)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    // ---- backups
+
+    /**
+     * Writes a {@linkplain AdminClient#backup backup} of each group to a folder, which is created if necessary. The groups
+     * are copied at different moments. If the folder has an incomplete backup, only the missing groups are copied.
+     *
+     * @throws IOException if the folder cannot be written, or has a complete backup or other files
+     */
+    public SortedMap<String, Outcome<Boolean>> backup(Path folder) throws IOException {
+        var kinds = new TreeMap<>(Map.of(MAIN, ""));
+        furtherGroups().forEach((name, group) -> kinds.put(name, group.kind()));
+        var backups = new BackupFolder(folder);
+        backups.begin(kinds);
+        return run(kinds.keySet(), kinds.size(), (name, group) -> {
+            boolean isMissing = !backups.has(name);
+            if (isMissing) {
+                group.backup(backups.fileOf(name), AdminClient.Progress.NONE);
+            }
+            return isMissing;
+        });
+    }
+
+    /**
+     * {@linkplain AdminClient#restore Restores} each group of a {@link #backup}. A hosted group that the cluster lacks is
+     * first created on all its voters. Groups that the backup does not name are left as they are.
+     *
+     * @throws IOException if the folder is not a backup or has a damaged file, in which case nothing is changed
+     */
+    public SortedMap<String, Outcome<Boolean>> restore(Path folder) throws IOException {
+        return restore(new BackupFolder(folder), false);
+    }
+
+    /**
+     * Continues a {@link #restore} at the same addresses, and skips the groups that it has restored.
+     *
+     * @throws IOException also if the folder has no record of an unfinished restore. A read-only folder never has one
+     */
+    public SortedMap<String, Outcome<Boolean>> resumeRestore(Path folder) throws IOException {
+        return restore(new BackupFolder(folder), true);
+    }
+
+    private SortedMap<String, Outcome<Boolean>> restore(BackupFolder backups, boolean resumes) throws IOException {
+        var kinds = backups.verifiedKinds();
+        var existing = furtherGroups().keySet();
+        var restored = resumes ? backups.restoredAt(cluster.addresses()) : Set.<String>of();
+        if (!resumes) {
+            backups.beginRestore(cluster.addresses());
+        }
+        var names = withMain(existing);
+        names.addAll(kinds.keySet());
+        var outcomes = run(names, names.size(), (name, group) -> {
+            var kind = kinds.get(name);
+            if (kind == null || restored.contains(name)) {
+                return false;
+            }
+            if (!backups.has(name)) {
+                throw new RpcError(
+                        ErrorCode.ABORT,
+                        RaftProblem.BACKUP_INTERRUPTED.problem(
+                                "the backup is incomplete: it lacks " + backups.fileOf(name)));
+            }
+            if (!kind.isEmpty()) {
+                group.createGroup(name, kind);
+            } else if (!name.equals(MAIN) && !existing.contains(name)) {
+                throw new RpcError(
+                        ErrorCode.PRECONDITION_FAILED,
+                        RaftProblem.UNKNOWN_GROUP.problem("the program must first add \"" + name + "\" at each node"));
+            }
+            group.restore(backups.fileOf(name), AdminClient.Progress.NONE);
+            backups.restored(name);
+            return true;
+        });
+        if (haveSucceeded(outcomes)) {
+            backups.endRestore();
+        }
+        return outcomes;
+    }
+
+    // ---- running
+
+    private SortedMap<String, GroupRecord> furtherGroups() {
+        var groups = main.records();
+        groups.values().removeIf(GroupRecord::dropped);
+        return groups;
+    }
+
+    private static SortedSet<String> withMain(Collection<String> further) {
+        var names = new TreeSet<>(further);
+        names.add(MAIN);
+        return names;
+    }
+
+    private static boolean haveSucceeded(Map<String, Outcome<Boolean>> outcomes) {
+        return outcomes.values().stream().allMatch(Outcome.Ok.class::isInstance);
+    }
+
+    private SortedMap<String, Outcome<Boolean>> run(Collection<String> names, int total, Step step) {
+        var waiting = new ConcurrentLinkedQueue<>(names);
+        var outcomes = new TreeMap<String, Outcome<Boolean>>();
+        // Each worker has its own connections, because all parts of a backup must come from one node.
+        Runnable worker = () -> {
+            try (var admin = AdminClient.of(cluster)) {
+                for (var name = waiting.poll(); name != null; name = waiting.poll()) {
+                    var outcome = attempt(step, name, admin.inGroup(name));
+                    synchronized (outcomes) {
+                        outcomes.put(name, outcome);
+                        listener.finished(name, outcome, total);
+                    }
+                }
+            }
+        };
+        CompletableFuture.allOf(IntStream.range(0, Math.min(WORKERS, names.size()))
+                        .mapToObj(i -> CompletableFuture.runAsync(worker, Thread::startVirtualThread))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
+        return outcomes;
+    }
+
+    private static Outcome<Boolean> attempt(Step step, String name, AdminClient group) {
+        try {
+            return new Outcome.Ok<>(step.run(name, group));
+        } catch (RpcError e) {
+            return Outcome.of(e);
+        } catch (IOException e) {
+            // The file that has failed may be the record of a restore that has taken place.
+            return Outcome.of(new RpcError(ErrorCode.CRASH, RaftProblem.BACKUP_INTERRUPTED.problem(e.toString())));
+        }
+    }
+}

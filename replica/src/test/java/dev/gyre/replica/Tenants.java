@@ -1,0 +1,71 @@
+package dev.gyre.replica;
+
+import dev.gyre.core.NodeContext;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Simulated nodes that host {@link Registry} groups, and whose disks a test can wipe. */
+final class Tenants {
+    static final String KIND = "tenant";
+
+    private final SortedMap<String, ReplicaService<?, ?, ?>> nodes = new TreeMap<>();
+    private final SortedMap<String, ReplicaService<?, ?, ?>> replicas = new TreeMap<>();
+    private final SortedMap<String, SortedSet<Long>> numbers = new TreeMap<>();
+    private final SortedMap<String, String> wipes = new TreeMap<>();
+    private final List<String> added;
+
+    /** @param added the groups that each node adds whenever it starts */
+    Tenants(String... added) {
+        this.added = List.of(added);
+    }
+
+    ReplicaService<?, ?, ?> start(NodeContext<ReplicaProtocol, Runnable> node) {
+        var prefix = wipes.remove(node.nodeId());
+        if (prefix != null) {
+            node.storage().list().stream()
+                    .filter(file -> file.startsWith(prefix))
+                    .forEach(node.storage()::delete);
+        }
+        var main = new ReplicaService<>(node, Registry.SPEC.withRollback(true));
+        main.hostGroups(KIND, Registry.SPEC, this::started);
+        added.forEach(name -> started(name, main.addGroup(name, Registry.SPEC)));
+        nodes.put(node.nodeId(), main);
+        return main;
+    }
+
+    private void started(String name, ReplicaService<?, ?, ?> replica) {
+        replicas.put(name + "/" + replica.node().nodeId(), replica);
+        replica.onLeadership(token ->
+                token.ifPresent(any -> numbersOf(name).add(replica.raft().groupNumber())));
+    }
+
+    /** Deletes the files whose names begin with a prefix, when a node next starts. */
+    void wipe(String node, String prefix) {
+        wipes.put(node, prefix);
+    }
+
+    ReplicaService<?, ?, ?> node(String id) {
+        return Objects.requireNonNull(nodes.get(id));
+    }
+
+    List<String> storedAt(String id) {
+        return node(id).host().storedGroups();
+    }
+
+    ReplicaService<?, ?, ?> replica(String group, String node) {
+        return Objects.requireNonNull(replicas.get(group + "/" + node));
+    }
+
+    List<String> votersOf(String group, String node) {
+        return replica(group, node).raft().status().core().membership().voters();
+    }
+
+    /** Returns the numbers of the Raft groups that have served under a name: one for each founding. */
+    SortedSet<Long> numbersOf(String group) {
+        return numbers.computeIfAbsent(group, name -> new TreeSet<>());
+    }
+}
