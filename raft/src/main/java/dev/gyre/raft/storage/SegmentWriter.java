@@ -18,8 +18,13 @@ import org.jspecify.annotations.Nullable;
  * covers.
  */
 final class SegmentWriter {
-    /** Zeros are written in pieces of this size. */
-    private static final int ZEROS_BYTES = 64 << 10;
+    private static final int MIN_PREALLOCATED_BYTES = 64 << 10;
+
+    /**
+     * Zeros are written in pieces of this size. Linux may cache each piece as one large page, all of which counts as
+     * dirty, and as written, whenever a batch touches it. Smaller pieces would take longer to write.
+     */
+    private static final int ZEROS_BYTES = 16 << 10;
 
     private static final byte[] ZEROS = new byte[ZEROS_BYTES];
     private static final String SPARE_PREFIX = "spare-";
@@ -119,7 +124,8 @@ final class SegmentWriter {
     private void preallocate(long end) {
         long most = Math.min(end, settings.preallocatedBytes());
         long wanted = Math.min(
-                settings.segmentBytes(), end + Math.max(most, Math.min(ZEROS_BYTES, settings.preallocatedBytes())));
+                settings.segmentBytes(),
+                end + Math.max(most, Math.min(MIN_PREALLOCATED_BYTES, settings.preallocatedBytes())));
         for (long at = end; at < wanted; at = file().size()) {
             file().write(at, ByteBuffer.wrap(ZEROS, 0, (int) Math.min(ZEROS_BYTES, wanted - at)));
         }
