@@ -73,6 +73,11 @@ public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica
         this.core = core;
         this.release = release;
         core.monitor().use(new AlarmClock());
+        // A replica can stop without having been closed.
+        bridge.onEnd(() -> {
+            core.monitor().ended();
+            bridge.execute(core::close);
+        });
     }
 
     /**

@@ -21,8 +21,8 @@ public enum SessionState {
     RECONNECTED,
 
     /**
-     * The session is over, because the group has ended it, or because it has been suspended for a whole session timeout.
-     * The client opens a new one for further commands.
+     * The session is over, because the group has ended it, it has been suspended for a whole session timeout, or the
+     * client's own replica has stopped. The client opens a new one for further commands.
      */
     LOST
 }

@@ -57,6 +57,37 @@ class LeaderRoutingTest {
         }
     }
 
+    private static String servedOn(NetClient<Msg> client, String route) {
+        return ((Msg.EchoOk) client.send(route, new Msg.Echo("n0"), TIMEOUT, false)
+                        .join()
+                        .orThrow())
+                .node();
+    }
+
+    @Test
+    void eachRouteKeepsItsOwnNodeUntilThatFails() {
+        try (var client = NetClient.onSharedThread(
+                start("n0") + "," + start("n1") + "," + start("n2"), Msg.class, NetClientOptions.DEFAULT)) {
+            var routes = List.of("n0", "n1", "n2");
+            for (var route : routes) {
+                await().until(() -> {
+                    client.eventLoop().execute(() -> client.prefer(route, route));
+                    return servedOn(client, route).equals(route);
+                });
+            }
+            assertThat(routes).map(route -> servedOn(client, route)).isEqualTo(routes);
+            assertThat(nodes).allMatch(node -> node.status().clients() == 1);
+
+            nodes.get(1).close();
+
+            assertThat(client.send("n1", new Msg.Echo("n0"), TIMEOUT, true)
+                            .join()
+                            .orThrow())
+                    .isInstanceOf(Msg.EchoOk.class);
+            assertThat(servedOn(client, "n2")).isEqualTo("n2");
+        }
+    }
+
     @Test
     void clientKeepsItsNodeWhileTheRecommendedOneDoesNotAnswer() throws IOException {
         try (var frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());

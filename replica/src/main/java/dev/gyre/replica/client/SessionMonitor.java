@@ -93,8 +93,8 @@ public final class SessionMonitor {
         return state == SessionState.LOST;
     }
 
-    /** Takes note that the group has ended the session. */
-    synchronized void ended() {
+    /** Takes note that the group has ended the session, or that the client cannot continue it. */
+    public synchronized void ended() {
         cancelTimer.run();
         change(SessionState.LOST);
     }

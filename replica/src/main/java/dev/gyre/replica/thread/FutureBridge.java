@@ -55,6 +55,7 @@ public final class FutureBridge {
 
     private final AtomicLong round = new AtomicLong();
     private final AtomicBoolean isAlarmSet = new AtomicBoolean();
+    private volatile Runnable onEnd = () -> {};
     private volatile Optional<Problem> endReason = Optional.empty();
 
     /**
@@ -235,6 +236,11 @@ public final class FutureBridge {
 
     // ---- the end
 
+    /** Sets the action that {@link #end} runs on its calling thread. */
+    public void onEnd(Runnable action) {
+        onEnd = action;
+    }
+
     public boolean isEnded() {
         return endReason.isPresent();
     }
@@ -242,6 +248,7 @@ public final class FutureBridge {
     /** Completes the pending requests, with an unknown outcome if they have none yet, and fails all later ones. */
     public void end(Problem reason) {
         endReason = Optional.of(reason);
+        onEnd.run();
         forks.forEach(fork -> fork.end(reason));
         if (parent == null) {
             handover.completions().runEachAlone();

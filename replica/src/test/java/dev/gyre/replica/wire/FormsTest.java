@@ -28,6 +28,7 @@ class FormsTest {
         SEEDS.forEachRandom(random -> {
             damage(new Forms.OfSubmit(), new Wire.Submit("group", 7, 3, 2, true, commands), random);
             damage(new Forms.OfQuery(), new Wire.Query("", BYTES), random);
+            damage(new Forms.OfQueries(), new Wire.Queries("g", List.of(BYTES, BYTES)), random);
             damage(new Forms.OfAnswers(), new Wire.Answers(answers), random);
             damage(new Forms.OfEvents(), new Wire.Events(5, 9, List.of(new Notice(8, "topic", BYTES))), random);
         });

@@ -1,0 +1,61 @@
+package dev.gyre.replica.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.raft.storage.EntryCodec;
+import dev.gyre.replica.wire.Format;
+import dev.gyre.replica.wire.JsonProtocol;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The owners and the expiry of the sessions in a ledger. */
+class LedgerSessionsTest {
+    private static final Ledger.Settings SETTINGS =
+            new Ledger.Settings(new JsonProtocol(EntryCodec.bytes(), EntryCodec.bytes()), 1000);
+    private static final long LATER_NANOS = Duration.ofDays(1).toNanos();
+
+    private static Ledger ledger(int format, int sessions) {
+        var ledger = new Ledger(SETTINGS);
+        ledger.counters.isBinary = true;
+        ledger.upgrade(format);
+        IntStream.rangeClosed(1, sessions).forEach(ledger::open);
+        return ledger;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {256, 8192})
+    void sessionsThatAreDueTogetherExpireInPortions(int count) {
+        var ledger = ledger(Format.CURRENT, count);
+        ledger.claim(count, 7);
+        var portions = new ArrayList<Integer>();
+        while (ledger.sessions().nextExpiryNanos() <= LATER_NANOS) {
+            portions.add(ledger.advanceTo(LATER_NANOS).size());
+        }
+
+        assertThat(portions).containsOnly(128).hasSize(count / 128);
+        assertThat(ledger.owners()).isEmpty();
+        assertThat(ledger(Format.BASE, count).advanceTo(LATER_NANOS)).hasSize(count);
+    }
+
+    @Test
+    void ownersAreInTheStoredLedgerAndInItsChanges() {
+        var ledger = ledger(Format.CURRENT, 3);
+        ledger.claim(1, 7);
+        ledger.claim(3, 7);
+        var copy = LedgerFormat.decode(LedgerFormat.encode(ledger), SETTINGS);
+        ledger.recordChanges();
+        ledger.claim(2, 8);
+        ledger.close(3);
+
+        copy.replay(ByteBuffer.wrap(ledger.changes().orElseThrow()));
+
+        assertThat(copy.counters.isCurrent()).isTrue();
+        assertThat(copy.owners()).isEqualTo(Map.of(1L, 7L, 2L, 8L));
+    }
+}
