@@ -1,6 +1,7 @@
 package dev.gyre.core.json;
 
 import com.fasterxml.jackson.databind.JavaType;
+import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.EncodedState;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -68,7 +69,7 @@ final class BinaryCodec {
         }
         try {
             return Optional.of(Objects.requireNonNull(new BinaryReader(values, schema, matching.get()).read()));
-        } catch (IllegalArgumentException | UncheckedIOException e) {
+        } catch (IllegalArgumentException | UncheckedIOException | StorageException e) {
             throw e;
         } catch (RuntimeException e) { // comparators and hash codes of the application run here
             throw new IllegalArgumentException("the snapshot cannot be read as a " + root.name + ": " + e, e);

@@ -2,6 +2,7 @@ package dev.gyre.core.json;
 
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.gyre.core.codec.DeepStack;
 import dev.gyre.core.codec.Json;
@@ -29,6 +30,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -198,17 +200,13 @@ final class Freezer {
         boolean isMap = container.isMap();
         boolean isShallow = count >= MANY_ITEMS && holdsOnlyImmutables(declared);
         var keys = new @Nullable Object[isMap ? count : 0];
-        var values = new @Nullable Object[count];
-        int index = 0;
-        for (var item : items) {
-            Object content = item;
-            if (isMap) {
-                var entry = (Map.Entry<?, ?>) item;
-                require(isShallow || Footprint.isImmutable(entry.getKey()));
-                keys[index] = entry.getKey();
-                content = entry.getValue();
-            }
-            values[index++] = isShallow ? content : copy(content, null);
+        var values = isMap ? new @Nullable Object[count] : items.toArray(new @Nullable Object[0]);
+        if (isMap) {
+            split(value, keys, values);
+        }
+        for (int i = 0; !isShallow && i < values.length; i++) {
+            require(!isMap || Footprint.isImmutable(keys[i]));
+            values[i] = copy(values[i], null);
         }
         var comparator = (Comparator<Object>) Contents.comparatorOf(value);
         int capacity =
@@ -225,7 +223,7 @@ final class Freezer {
 
                 @Override
                 public int size() {
-                    return count;
+                    return values.length;
                 }
             };
             var copy = ofEnum != null
@@ -236,6 +234,23 @@ final class Freezer {
             }
             return copy;
         });
+    }
+
+    private static void split(Object map, @Nullable Object[] keys, @Nullable Object[] values) {
+        var entries = new BiConsumer<@Nullable Object, @Nullable Object>() {
+            private int index;
+
+            @Override
+            public void accept(@Nullable Object key, @Nullable Object value) {
+                keys[index] = key;
+                values[index++] = value;
+            }
+        };
+        if (map instanceof ObjectNode node) {
+            node.properties().forEach(entry -> entries.accept(entry.getKey(), entry.getValue()));
+        } else {
+            ((Map<?, ?>) map).forEach(entries);
+        }
     }
 
     private static boolean haveSamePlaces(Collection<?> copy, List<@Nullable Object> original, Container container) {

@@ -44,14 +44,16 @@ final class JsonLayout extends Layout {
         var shape = found.shape().isPlain() ? new byte[0] : TrustedJson.write(found.shape());
         var json = TrustedJson.write(ByteArrayBuilder::new, ShapeFinder.jsonOf(value, declared))
                 .toByteArray();
-        if (Comparison.between(value, decode(shape, json)).isPresent()) {
+        var copy = decode(shape, json);
+        long hash = StateImage.digestOf(value);
+        if (copy == null || Comparison.between(value, copy).isPresent() || StateImage.digestOf(copy) != hash) {
             throw unfit(value);
         }
         writer.nulls.addAll(found.nulls());
         writer.size.add(Sizer.of(value));
         writer.out.writeBytes(shape);
         writer.out.writeBytes(json);
-        return StateImage.digestOf(value);
+        return hash;
     }
 
     private static IOException unfit(Object value) {

@@ -320,6 +320,17 @@ public final class StateCodec<S> {
         if (!Schema.isNext(in)) {
             return decodeJson(readAll(in));
         }
+        try {
+            return decodeBinary(in);
+        } catch (IllegalArgumentException e) {
+            in.transferTo(
+                    OutputStream
+                            .nullOutputStream()); // a file reports its own damage, which can be repaired, at its end
+            throw e;
+        }
+    }
+
+    private Decoded<S> decodeBinary(InputStream in) throws IOException {
         var schema = Schema.read(in);
         var values = BlockInput.of(in);
         var state = binary.decode(schema, values);

@@ -8,6 +8,7 @@
  * }</pre>
  *
  * <p>{@link dev.gyre.core.json.JsonRecords} encodes values such as commands. {@link dev.gyre.core.json.StateCodec}
- * encodes the state of a state machine and verifies that it can be restored exactly.
+ * encodes the state of a state machine and verifies that it can be restored exactly. Nodes use its binary encoding,
+ * which {@code BinaryCodec} explains, on a copy that the {@code Freezer} takes.
  */
 package dev.gyre.core.json;

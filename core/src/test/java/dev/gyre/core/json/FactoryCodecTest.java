@@ -27,21 +27,31 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
+@ParameterizedClass
+@EnumSource(Route.class)
 class FactoryCodecTest {
+    private final Route route;
+
+    FactoryCodecTest(Route route) {
+        this.route = route;
+    }
+
     private static <S> ObjectCodec<S> codecOf(S initial, Supplier<S> factory) {
         @SuppressWarnings("unchecked") // the class of an S
         var type = (Class<S>) initial.getClass();
         return StateCodec.withFactory(type, initial, factory);
     }
 
-    private static <S> S restored(Supplier<S> factory, Consumer<S> changes) throws IOException {
+    private <S> S restored(Supplier<S> factory, Consumer<S> changes) throws IOException {
         var live = factory.get();
         var codec = codecOf(live, factory);
         changes.accept(live);
-        return codec.decode(codec.encode(live));
+        return codec.decode(route.encode(codec, live));
     }
 
     private static <S> void assertRefused(Supplier<S> factory, String... texts) {
@@ -87,7 +97,7 @@ class FactoryCodecTest {
         var bean = Account.withFee();
         var codec = codecOf(bean, () -> bean);
         bean.balance = 10;
-        var snapshot = codec.encode(bean);
+        var snapshot = route.encode(codec, bean);
         bean.balance = 20;
 
         assertThat(codec.decode(snapshot).net.getAsLong()).isEqualTo(9);
@@ -99,7 +109,7 @@ class FactoryCodecTest {
         var bean = new Account();
         bean.net = () -> bean.balance;
         var codec = codecOf(bean, () -> bean);
-        var snapshot = codec.encode(bean);
+        var snapshot = route.encode(codec, bean);
         bean.balance = 20;
 
         assertThatIllegalArgumentException()
@@ -145,7 +155,7 @@ class FactoryCodecTest {
     void sharedObjectWithoutADefaultConstructorIsRefused() throws IOException {
         var bean = new Injected(name -> {});
         var codec = codecOf(bean, () -> bean);
-        var snapshot = codec.encode(bean);
+        var snapshot = route.encode(codec, bean);
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> codec.decode(snapshot))
@@ -280,7 +290,7 @@ class FactoryCodecTest {
         var factory = bank(bank -> bank.house = house);
         var live = factory.get();
         var codec = codecOf(live, factory);
-        var snapshot = codec.encode(live);
+        var snapshot = route.encode(codec, live);
         house.balance = 20;
 
         assertThat(codec.decode(snapshot).house.net.getAsLong()).isEqualTo(-1);

@@ -21,14 +21,23 @@ import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each test writes a snapshot with one class, and reads it with a later version of that class. */
 @SuppressWarnings("SameNameButDifferent") // the versions of a class have the same name
+@ParameterizedClass
+@EnumSource(Route.class)
 class RenamedFieldsTest {
+    private final Route route;
+
+    RenamedFieldsTest(Route route) {
+        this.route = route;
+    }
+
     @SuppressWarnings("unchecked") // the classes of the objects
-    private static <A, B> B upgraded(A old, Supplier<B> factory) throws IOException {
-        var snapshot = StateCodec.withFactory((Class<A>) old.getClass(), old, () -> old)
-                .encode(old);
+    private <A, B> B upgraded(A old, Supplier<B> factory) throws IOException {
+        var snapshot = route.encode(StateCodec.withFactory((Class<A>) old.getClass(), old, () -> old), old);
         var initial = factory.get();
         return StateCodec.withFactory((Class<B>) initial.getClass(), initial, factory)
                 .decode(snapshot);
@@ -212,11 +221,11 @@ class RenamedFieldsTest {
         record Shelf(List<Item> items) {}
     }
 
-    private static byte[] shelf() throws UnrestorableStateException {
+    private byte[] shelf() throws Exception {
         var shelf = new First.Shelf(new ArrayList<>());
         var codec = StateCodec.of(First.Shelf.class, shelf);
         shelf.items().add(new First.Note(Optional.of("a"), null, 1));
-        return codec.encode(shelf);
+        return route.encode(codec, shelf);
     }
 
     @Test
@@ -224,7 +233,9 @@ class RenamedFieldsTest {
         var codec = StateCodec.of(Second.Shelf.class, new Second.Shelf(new ArrayList<>()));
 
         assertRefused(() -> codec.decode(shelf()), "title", "heading");
-        assertThat(JsonRecords.of(Second.Shelf.class).decode(shelf()).items())
+        assertThat(JsonRecords.of(Second.Shelf.class)
+                        .decode(StateCodec.toJsonSnapshot(shelf()))
+                        .items())
                 .containsExactly(new Second.Note(Optional.empty(), null, 1));
     }
 

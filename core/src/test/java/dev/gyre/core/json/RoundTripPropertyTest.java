@@ -14,8 +14,12 @@ import dev.gyre.core.codec.LineWriteBuffer;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.codec.TrustedJson;
+import dev.gyre.core.collect.FreezableMap;
+import dev.gyre.core.collect.FreezableSortedMap;
 import dev.gyre.testsupport.CollidingKeys;
 import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.Seeds;
+import dev.gyre.testsupport.Sweep;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayDeque;
@@ -244,6 +248,8 @@ class RoundTripPropertyTest {
                                 new HashMap<>(),
                                 new LinkedHashMap<>(),
                                 new LinkedHashMap<>(4, 0.75f, true),
+                                new FreezableMap<>(),
+                                new FreezableSortedMap<>(Comparator.reverseOrder()),
                                 new TreeMap<>()));
                 for (int i = 0; i < size; i++) {
                     entries.put(text(random), value(random, depth - 1, earlier));
@@ -300,5 +306,32 @@ class RoundTripPropertyTest {
                     .isEmpty();
             assertThat(StateImage.of(restored).digest()).as("seed %d", seed).isEqualTo(StateImage.digestOf(state));
         }
+    }
+
+    @Test
+    @Sweep
+    void binaryEncodingRestoresWhatJsonRestores() {
+        var codec = StateCodec.of(State.class, new State(new ArrayList<>())).asObjectCodec();
+        var restarted = StateCodec.of(State.class, new State(new ArrayList<>())).asObjectCodec();
+        Seeds.of(150, 10_000).forEach(seed -> {
+            var random = random((int) seed);
+            List<Value> earlier = new ArrayList<>();
+            var state = new State(new ArrayList<>());
+            for (int i = 0; i < 4; i++) {
+                state.values().add(value(random, 3, earlier));
+            }
+            var json = codec.encode(state);
+            var encoded = codec.encodeBinary(state);
+            // No reference can lead into a JSON tree.
+            assertThat(encoded.obstacle().filter(reason -> !reason.contains("ObjectNode is referenced twice")))
+                    .isEmpty();
+            for (var route : Route.values()) {
+                var restored = restarted.decode(route.encode(codec, state));
+
+                assertThat(print(restored.values())).as("%s", route).isEqualTo(print(state.values()));
+                assertThat(codec.encode(restored)).as("%s", route).isEqualTo(json);
+                assertThat(restarted.summarize(restored)).as("%s", route).isEqualTo(encoded.summary());
+            }
+        });
     }
 }

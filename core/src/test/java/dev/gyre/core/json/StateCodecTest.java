@@ -13,6 +13,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.JsonValue;
+import java.io.IOException;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -43,9 +44,19 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each test observes the restored state as a program would, without relying on the codec's own comparison. */
+@ParameterizedClass
+@EnumSource(Route.class)
 class StateCodecTest {
+    private final Route route;
+
+    StateCodecTest(Route route) {
+        this.route = route;
+    }
+
     private static <S extends Record> StateCodec<S> codecOf(S initial) {
         @SuppressWarnings("unchecked") // the class of an S
         var type = (Class<S>) initial.getClass();
@@ -53,15 +64,13 @@ class StateCodecTest {
     }
 
     /** Decodes with a codec of its own, as a restarted process does. */
-    private static <S extends Record> S restarted(S initial, S sameInitial, Consumer<S> changes)
-            throws UnrestorableStateException {
+    private <S extends Record> S restarted(S initial, S sameInitial, Consumer<S> changes) throws Exception {
         var codec = codecOf(initial);
         changes.accept(initial);
-        return codecOf(sameInitial).decode(codec.encode(initial));
+        return codecOf(sameInitial).decode(route.encode(codec, initial));
     }
 
-    private static <S extends Record> S restarted(Supplier<S> initial, Consumer<S> changes)
-            throws UnrestorableStateException {
+    private <S extends Record> S restarted(Supplier<S> initial, Consumer<S> changes) throws Exception {
         return restarted(initial.get(), initial.get(), changes);
     }
 
@@ -99,8 +108,8 @@ class StateCodecTest {
         var codec = codecOf(state);
         state.byOwner().put("ann", new TreeSet<>((a, b) -> a.priority() - b.priority()));
 
-        assertThatThrownBy(() -> codec.encode(state))
-                .isInstanceOf(UnrestorableStateException.class)
+        assertThatThrownBy(() -> route.encode(codec, state))
+                .isInstanceOf(route == Route.JSON ? UnrestorableStateException.class : IOException.class)
                 .hasMessageContaining("state.byOwner[\"ann\"] has a comparator")
                 .hasMessageContaining("static final field");
     }
@@ -175,7 +184,7 @@ class StateCodecTest {
         state.map().values().removeIf(i -> i % 101 != 0);
         state.set().removeIf(i -> i % 101 != 0);
 
-        var restored = codec.decode(codec.encode(state));
+        var restored = codec.decode(route.encode(codec, state));
         for (var replica : List.of(state, restored)) {
             replica.map().put("later", 1);
             replica.set().add(77);
@@ -346,7 +355,8 @@ class StateCodecTest {
         state.all().add("x");
         state.byName().put("head", state.all().subList(0, 1));
 
-        assertThatThrownBy(() -> codec.encode(state)).hasMessageContaining("state.byName[\"head\"] is a java.util.");
+        assertThatThrownBy(() -> route.encode(codec, state))
+                .hasMessageContaining("state.byName[\"head\"] is a java.util.");
     }
 
     @SuppressWarnings("NullableOptional")
@@ -441,7 +451,7 @@ class StateCodecTest {
         var codec = codecOf(state);
         state.all().addAll(List.of(new Doubling(0), new Doubling(1)));
 
-        assertThatThrownBy(() -> codec.encode(state))
+        assertThatThrownBy(() -> route.encode(codec, state))
                 .hasMessageContaining("state.all[1].amount is Long 2, but would be restored as Long 4");
     }
 
@@ -457,7 +467,7 @@ class StateCodecTest {
             last = last.next().getFirst();
         }
         int depth = 0;
-        for (var link = codec.decode(codec.encode(state));
+        for (var link = codec.decode(route.encode(codec, state));
                 !link.next().isEmpty();
                 link = link.next().getFirst()) {
             depth++;
@@ -465,7 +475,7 @@ class StateCodecTest {
         assertThat(depth).isEqualTo(1_500);
 
         state.next().set(0, state);
-        assertThatThrownBy(() -> codec.encode(state))
+        assertThatThrownBy(() -> route.encode(codec, state))
                 .hasMessageContaining("state.next[0].next refers to an object that contains it");
     }
 
@@ -493,8 +503,8 @@ class StateCodecTest {
     void laterVersionOfTheRecordReadsASnapshotWithAShape() throws Exception {
         var first = new First.Shop(new HashMap<>(Map.of("tea", 1L)), new TreeSet<>());
 
-        var second = codecOf(new Second.Shop(new TreeMap<>(), Optional.empty()))
-                .decode(codecOf(first).encode(first));
+        var second =
+                codecOf(new Second.Shop(new TreeMap<>(), Optional.empty())).decode(route.encode(codecOf(first), first));
 
         assertThat(second).isEqualTo(new Second.Shop(new TreeMap<>(Map.of("tea", 1L)), Optional.empty()));
     }

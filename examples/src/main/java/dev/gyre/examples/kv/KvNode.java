@@ -5,12 +5,12 @@ import dev.gyre.core.Message;
 import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Service;
+import dev.gyre.core.collect.FreezableSortedMap;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.Command;
 import dev.gyre.raft.replicated.ReplicatedNode;
 import java.util.List;
-import java.util.TreeMap;
 
 /**
  * A replica of the store. For a service of your own, the call to {@code super} is all you need. The rest of this class
@@ -22,7 +22,7 @@ public final class KvNode extends ReplicatedNode<KvMsg, KvStore> {
 
     /** Creates a replica of a store that is initially empty. */
     public KvNode(NodeContext<KvMsg, RaftEvent<Command<KvMsg>>> node) {
-        super(node, KvMsg.class, KvStore.class, new KvStore(new TreeMap<>()));
+        super(node, KvMsg.class, KvStore.class, new KvStore(new FreezableSortedMap<>()));
         operations = node.networkFor(Operation.class);
         copies = node.networkFor(Copying.class);
         node.<Alias, Void, Service<Alias, Void>>embed(Alias.class, part -> (event, network) -> {

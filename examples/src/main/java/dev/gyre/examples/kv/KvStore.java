@@ -2,6 +2,7 @@ package dev.gyre.examples.kv;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.collect.FreezableSortedMap;
 import dev.gyre.raft.replicated.Growth;
 import dev.gyre.raft.replicated.StateMachine;
 import java.util.Optional;
@@ -12,7 +13,7 @@ import java.util.TreeMap;
  * The replicated state machine of the store. Every replica applies the same writes in the same order, so {@link #serve}
  * must be deterministic.
  *
- * @param values the value of each key
+ * @param values the value of each key. With a {@link FreezableSortedMap}, snapshots and the quota delay no request
  */
 public record KvStore(SortedMap<String, String> values) implements StateMachine<KvMsg> {
     @Override
@@ -25,9 +26,11 @@ public record KvStore(SortedMap<String, String> values) implements StateMachine<
         return request instanceof KvMsg.Delete ? Growth.NONE : Growth.POSSIBLE;
     }
 
+    /** Freezes the map. A state of your own needs no such method, because a node does the same by default. */
     @Override
     public Optional<KvStore> copyForSnapshot() {
-        return Optional.of(new KvStore(new TreeMap<>(values)));
+        return Optional.of(new KvStore(
+                values instanceof FreezableSortedMap<String, String> map ? map.freeze() : new TreeMap<>(values)));
     }
 
     @Override
