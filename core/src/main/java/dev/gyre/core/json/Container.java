@@ -100,6 +100,7 @@ record Container(
     private static final Map<Class<?>, Container> BY_CLASS = new LinkedHashMap<>();
     private static final Map<String, Container> BY_NAME = new LinkedHashMap<>();
 
+    private static final List<Container> ALL = new ArrayList<>();
     private static final Container ARRAY = named(new Container(
             "array",
             Behavior.SEQUENCE,
@@ -221,6 +222,7 @@ record Container(
 
     private static Container named(Container container) {
         BY_NAME.put(container.name, container);
+        ALL.add(container);
         return container;
     }
 
@@ -265,7 +267,7 @@ record Container(
 
     /** Returns the container that Jackson creates for a declared type, if there is one for maps or for collections. */
     static Optional<Container> declaredAs(Class<?> declared, boolean isMap) {
-        return BY_NAME.values().stream()
+        return ALL.stream()
                 .filter(one ->
                         one.isMap() == isMap && (one.isFreezable() ? one.type == declared : one.isDefaultFor(declared)))
                 .findFirst();
