@@ -53,6 +53,7 @@ final class KeyListNode {
                 defaults.timing(), defaults.limits(), new Compaction(512, 64, 128), defaults.leaseDrift());
         var spec = ReplicaSpec.of(KeyList.class, KeyList::new)
                 .withRaftSettings(settings)
+                .withHashInterval(Duration.ofMillis(100))
                 .withSessionTimeout(Duration.ofHours(1));
         return new StdioHost<>(ReplicaProtocol.class, ReplicaService.factory(spec), List.of());
     }

@@ -14,6 +14,9 @@ import dev.gyre.testsupport.Slow;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -45,6 +48,9 @@ class RollingUpgradeTest {
 
         /** Asserts that a node has the keys below {@code count}, and waits for it if it is catching up. */
         void assertHasKeys(String node, int count);
+
+        /** Writes until the members have compared their states, if they do, and asserts that they agree. */
+        default void assertHashesAgree(Writer writer) {}
 
         /** Returns whether a message shows that a group has changed to the formats of the current release. */
         default boolean showsCurrentFormat(JsonNode message) {
@@ -89,6 +95,25 @@ class RollingUpgradeTest {
         @Override
         public boolean write(String node, int key) {
             return isOfType(cluster.call(node, append(key)), "applied");
+        }
+
+        @Override
+        public void assertHashesAgree(Writer writer) {
+            var reports = new ConcurrentHashMap<Long, Map<String, String>>();
+            cluster.dropIf(message -> {
+                var body = message.path("body");
+                if (isOfType(body, "state_hash")) {
+                    reports.computeIfAbsent(body.path("index").asLong(), index -> new ConcurrentHashMap<>())
+                            .put(message.path("src").asText(), body.path("version") + " " + body.path("hash"));
+                }
+                return false;
+            });
+            while (reports.values().stream().noneMatch(hashes -> hashes.size() == NODES.size())) {
+                writer.write(1);
+            }
+            assertThat(reports.values())
+                    .allSatisfy(
+                            hashes -> assertThat(Set.copyOf(hashes.values())).hasSizeLessThan(2));
         }
 
         /** Entries travel as Base64, and the first byte of a binary one is 2. */
@@ -154,6 +179,7 @@ class RollingUpgradeTest {
             writer.writeDuring(() -> cluster.upgradeAndConnect("n1"));
             writer.write(NODES.size());
             client.assertHasKeys("n1", writer.acknowledged());
+            client.assertHashesAgree(writer);
 
             // The other two nodes are new, so the snapshot comes from a new leader.
             cluster.disconnect("n2");
@@ -173,6 +199,7 @@ class RollingUpgradeTest {
             }
             cluster.disconnect("n0");
             catchUpFromSnapshot("n0", cluster, client, writer);
+            client.assertHashesAgree(writer);
             cluster.monitor().assertNoErrorIsLogged();
         }
     }

@@ -17,8 +17,10 @@ import java.util.OptionalLong;
  *
  * <p>The methods are called in batches on background threads, one call at a time, and may block. An exception from
  * {@code apply} is {@linkplain Machine#apply handled as for any machine}: to roll back, the replica closes this machine
- * and opens a new one. An exception from any other method stops the replica. If a call takes more than ten seconds, the
- * replica reports that and gives up its leadership.
+ * and opens a new one. The same follows an exception from {@link #commit} or {@link #restore}, and the replica stops
+ * only if that repeats while the others are healthy. An exception from any other method fails only the backup, checkpoint,
+ * hash or measurement that needed it. If a call takes more than ten seconds, the replica reports that and gives up its
+ * leadership.
  *
  * @param <C> the type of the commands
  * @param <R> the type of the replies and events
@@ -61,6 +63,8 @@ public interface DiskMachine<C, R> extends Machine<C, R>, Closeable {
     /**
      * Replaces the whole state with a checkpoint of another member, or of a backup. A commit follows directly. If the process crashes
      * before that commit, the machine must come back either as it was at its last commit, or empty and without one.
+     *
+     * <p>To reject a backup, throw before discarding the old state. The restore then fails, and the group continues.
      */
     void restore(InputStream in) throws IOException;
 

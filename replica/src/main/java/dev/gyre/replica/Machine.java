@@ -21,7 +21,8 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>By default, commands, replies and the machine itself are stored as JSON; {@code docs/reference/state.md} lists the
+ * <p>By default, commands and replies are stored as JSON, and the machine in a binary form of it;
+ * {@code docs/reference/state.md} lists the
  * supported types. {@link ReplicaSpec} selects other codecs. A machine that keeps its state in a database implements
  * {@link DiskMachine}.
  *
@@ -95,8 +96,12 @@ public interface Machine<C, R> {
     }
 
     /**
-     * Returns a copy of a machine in memory for a snapshot or a backup, so that commands can be applied while another
-     * thread encodes the copy. By default there is none, and commands wait. The copy may share immutable objects with
+     * Returns a copy of a machine in memory for a snapshot, a backup, its size or its hash, so that commands can be
+     * applied while another thread reads the copy. By default the replica freezes the machine itself, which works if its
+     * collections hold immutable values, and takes constant time for a {@link dev.gyre.core.collect.FreezableMap}.
+     * Otherwise commands wait, and the leader takes the snapshot of a large machine from a follower.
+     *
+     * <p>The copy may share immutable objects with
      * this machine, but nothing that {@link #apply} can change.
      *
      * @return an equal machine of the same class, or nothing

@@ -91,7 +91,8 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
      * deleted together. The node must have a data folder. A simulated node has none, so use {@link #of} there.
      *
      * @param factory opens the machine in a folder of the node's data folder, which exists: {@code machine}, or
-     *     {@code machine-NAME} for a {@linkplain Replica#addGroup further group}
+     *     {@code machine-NAME} for a {@linkplain Replica#addGroup further group}. Before a backup is restored, it also
+     *     opens a second machine in a temporary folder, which reads the backup while the first one keeps serving.
      */
     public static <C, R, S extends DiskMachine<C, R>> ReplicaSpec<C, R, S> onDisk(
             Class<S> type, Function<Path, S> factory) {
@@ -194,7 +195,8 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
 
     /**
      * Returns a copy that retains about {@code bytes} of the latest events for watches; the default is 4 MiB. A watch
-     * that falls further behind fails. The history is part of every snapshot.
+     * that falls further behind fails. The history is part of every snapshot. The histories of all groups of a node share an
+     * eighth of its heap, and are shortened to fit.
      *
      * @throws IllegalArgumentException unless {@code bytes} is between 1 and 256 MiB
      */
@@ -211,7 +213,9 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
      * machine in memory, and none for a {@link DiskMachine}. The flag {@code --state-quota} takes precedence.
      *
      * @param bytes the size of the state, or 0 for no quota. In memory, that is an estimate of the machine's heap plus
-     *     the length of its snapshot. With a {@link SnapshotCodec}, it is twice that length.
+     *     the length of its snapshot. With a {@link SnapshotCodec}, it is twice that length. Timers count too. A machine in
+     *     memory with no quota, or one above three eighths of the heap, is exempt from the budget that the groups of a node
+     *     share.
      * @throws IllegalArgumentException if {@code bytes} is negative
      * @since 0.3.0
      */
@@ -225,7 +229,8 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
     /**
      * Returns a copy that does or does not recover from an unexpected exception in {@link Machine#apply}. With a
      * rollback, the group refuses the command with {@link ErrorCode#ABORT}, and each replica rebuilds its state from its
-     * last snapshot or commit. Without one, the replica stops. The default is to roll back, except in a simulation, where
+     * last snapshot or commit. A {@link DiskMachine} whose commit fails is rebuilt likewise. Without a rollback, the
+     * replica stops. The default is to roll back, except in a simulation, where
      * such an exception is a bug to be reported.
      *
      * @since 0.3.0
@@ -252,7 +257,7 @@ public final class ReplicaSpec<C, R, S extends Machine<C, R>> {
     Program<C, R, S> program() {
         var codecs = codecs();
         int supportedVersion = Math.max(version.orElse(1), codecs.highestVersion());
-        return new Program<>(type, factory, codecs, snapshotCodec, supportedVersion, eventHistoryBytes);
+        return new Program<>(type, factory, codecs, snapshotCodec, supportedVersion, eventHistoryBytes, usesFolder);
     }
 
     MemberSettings settings(Program<C, R, S> program) {

@@ -10,10 +10,12 @@ import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,6 +165,69 @@ class MistakeTest {
                             .contains("the command was applied, but its reply cannot be sent"));
             script.restartAll();
             script.expect(() -> client.submit(1), "2x");
+        });
+    }
+
+    /** Adds numbers, and throws after it has added a negative one. */
+    static final class Adder implements Machine<Long, Long> {
+        long sum;
+        transient Runnable onCall = () -> {};
+
+        @Override
+        public Long apply(Long amount, Context<Long, Long> context) {
+            onCall.run();
+            sum += amount;
+            if (amount < 0) {
+                throw new IllegalArgumentException("negative");
+            }
+            return sum;
+        }
+    }
+
+    private static ReplicaSpec<Long, Long, Adder> adder(Runnable onCall) {
+        return ReplicaSpec.of(Adder.class, () -> {
+                    var adder = new Adder();
+                    adder.onCall = onCall;
+                    return adder;
+                })
+                .withRollback(true);
+    }
+
+    private static Promise<List<Outcome<Long>>> submit(NodeClient<Long, Long> client, int count, long amount) {
+        return Promise.all(
+                Collections.nCopies(count, amount).stream().map(client::submit).toList());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 30})
+    void burstOfBadCommandsRepeatsTheLogOnce(int bad) {
+        var calls = new AtomicInteger();
+        var spec = adder(calls::incrementAndGet);
+        Script.run(spec, script -> {
+            var client = script.client(spec);
+            script.get(() -> submit(client, 500, 1), replies -> {});
+            script.pause(Duration.ofSeconds(1));
+            script.then(() -> calls.set(0));
+            script.get(() -> submit(client, bad, -1), replies -> replies.forEach(Script::definiteError));
+            script.expect(() -> client.submit(0L), 500L);
+            script.then(() -> assertThat(calls.get() / Script.NODES.size()).isBetween(bad, 501 + 2 * bad));
+        });
+    }
+
+    @Test
+    void burstOfBadCommandsNeedsNoOperatorAfterARestartOfAllMembers() {
+        var calls = new AtomicInteger();
+        var spec = adder(calls::incrementAndGet);
+        Script.run(spec, script -> {
+            var client = script.client(spec);
+            var burst = new Promise<List<Outcome<Long>>>();
+            script.expect(() -> client.submit(7L), 7L);
+            script.then(() -> submit(client, 100, -1).whenDone(burst::complete));
+            script.pause(Duration.ofMillis(400));
+            script.then(() -> assertThat(calls).as("the burst is under way").hasValueBetween(12, 280));
+            script.restartAll();
+            script.get(() -> burst, replies -> replies.forEach(Script::definiteError));
+            script.expect(() -> client.submit(0L), 7L);
         });
     }
 }

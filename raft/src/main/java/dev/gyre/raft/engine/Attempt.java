@@ -1,10 +1,14 @@
 package dev.gyre.raft.engine;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.InvariantViolation;
+import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -55,5 +59,10 @@ public final class Attempt<T extends @Nullable Object> {
 
     public Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
+    }
+
+    /** Returns the value, or an error that explains the failure. */
+    Outcome<T> toOutcome(ErrorCode code, Function<Throwable, Problem> explanation) {
+        return failure == null ? new Outcome.Ok<>(get()) : Outcome.of(new RpcError(code, explanation.apply(failure)));
     }
 }

@@ -173,12 +173,10 @@ final class Backups {
     /** Runs work that may use files. A failure concerns only the backup, and is not fatal. */
     private <T> Promise<T> attempt(Callable<T> work) {
         var promise = new Promise<T>();
-        Consumer<Attempt<T>> complete = result -> promise.complete(result.failure()
-                .map(failure -> Outcome.<T>of(new RpcError(
-                        ErrorCode.ABORT,
-                        RaftProblem.BACKUP_INTERRUPTED.problem(
-                                node.nodeId() + " cannot take the backup: " + Attempt.describe(failure)))))
-                .orElseGet(() -> new Outcome.Ok<>(result.get())));
+        Consumer<Attempt<T>> complete = result -> promise.complete(result.toOutcome(
+                ErrorCode.ABORT,
+                failure -> RaftProblem.BACKUP_INTERRUPTED.problem(
+                        node.nodeId() + " cannot take the backup: " + Attempt.describe(failure))));
         Background.run(node, work, complete);
         return node.guarded(promise);
     }

@@ -1,11 +1,13 @@
 package dev.gyre.raft.engine;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.raft.RaftEvent;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.AdministeredGroup;
 import dev.gyre.raft.admin.GroupRequest;
@@ -13,13 +15,18 @@ import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.admin.StateAdmin;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.group.GroupInternals;
+import dev.gyre.raft.shared.StateBudget;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -41,6 +48,9 @@ public final class Engine implements StateAdmin {
 
     private static final String SIZE_GAUGE = "raft_state_bytes";
     private static final String QUOTA_GAUGE = "raft_state_quota_bytes";
+
+    /** A rollback that waits longer for its savepoint starts from the snapshot before it. */
+    private static final Duration SAVEPOINT_TIMEOUT = Duration.ofSeconds(30);
 
     /** The callbacks that the user of an engine implements. */
     public interface Driver {
@@ -67,11 +77,23 @@ public final class Engine implements StateAdmin {
     private final StateExecutor executor;
     private final Images images;
     private final Persistence persistence;
+    private final Turns turns;
+    private final Surveys surveys;
+    private final StateBudget.Share share;
+    private final boolean isBudgeted;
     private final Backups backups;
+    private final Backups snapshotsForLeader;
     private final Restores restores;
     private final DoubleConsumer sizeGauge;
     private long reportedBytes = -1;
-    private boolean isMeasuring;
+    /** The end of the log when the first entry was delivered, or 0. */
+    private long startIndex;
+
+    private Promise<Boolean> savepoint = Promises.ok(true);
+    private Optional<StateFailure> reportedFailure = Optional.empty();
+    private Consumer<StateFailure> onFailure = failure -> {
+        throw failure.toViolation();
+    };
 
     /**
      * Creates the engine of a group, in the same step in which the group was added to the node.
@@ -91,20 +113,38 @@ public final class Engine implements StateAdmin {
         var scratch =
                 internals.options().durability().isDurable() ? node.storage().folder() : Optional.<Path>empty();
         holder = new StateHolder(state, quota, scratch);
-        executor =
-                new StateExecutor(node, raft::holdDelivery, state instanceof State.OnDisk, group, internals.health());
-        images = new Images(node, state, executor, quota);
+        boolean isOnDisk = state instanceof State.OnDisk;
+        // Whoever turns the quota off, or sets it above the budget, has taken charge of the heap.
+        isBudgeted = isOnDisk
+                || quota.limitBytes().orElse(Long.MAX_VALUE)
+                        <= internals.stateBudget().limitBytes();
+        executor = new StateExecutor(node, raft::holdDelivery, isOnDisk, group, internals.health(), this::afterWork);
+        turns = new Turns(node, raft, admin.peers());
+        var passes = new Passes(node, executor, isOnDisk, group, internals.health());
+        var fetcher = new ImageFetcher(admin.peers(), raft, passes, holder, scratch);
+        images = new Images(node.nodeId() + " " + group, executor, passes, fetcher, quota, scratch);
         persistence = new Persistence(
                 node,
                 raft,
                 holder,
                 executor,
                 images,
+                turns,
+                quota,
                 index -> {
+                    afterWork();
                     replaced();
                     driver.restored(index);
                 },
                 driver::checkpointDelayed);
+        surveys =
+                new Surveys(node, holder, executor, passes, turns, quota, persistence::takeSnapshot, this::reportSize);
+        snapshotsForLeader = new Backups(
+                node,
+                Optional.empty(),
+                scratch,
+                () -> Promises.andThen(raft.read(), index -> node.guarded(persistence.snapshotForLeader())),
+                images::release);
         backups = new Backups(
                 node,
                 holder.folder(),
@@ -116,7 +156,7 @@ public final class Engine implements StateAdmin {
                 raft,
                 holder,
                 quota,
-                () -> readCurrent(() -> new Restores.View(holder.upload(), holder.lastRestore()))
+                () -> readCurrent(() -> new Restores.View(holder.upload(), holder.lastRestore(), holder.lastRefusal()))
                         .map(Attempt::get),
                 driver::propose);
         var monitoring = node.monitoring();
@@ -126,7 +166,32 @@ public final class Engine implements StateAdmin {
                 .ifPresent(limit -> monitoring
                         .gauge(QUOTA_GAUGE, "Size of the state above which it may not grow.", group)
                         .accept((double) limit));
+        share = internals.stateBudget().share();
+        quota.attach(state, isBudgeted ? Optional.of(share) : Optional.empty());
+        quota.recount();
         admin.manageState(this);
+    }
+
+    /**
+     * Passes the failures of the state to a handler, instead of stopping the node. The handler has to
+     * {@linkplain #rollBack roll back}, or to stop the group.
+     *
+     * @param includesUnreadable whether that includes a snapshot which a state in memory cannot read
+     */
+    public void onFailure(Consumer<StateFailure> handler, boolean includesUnreadable) {
+        onFailure = handler;
+        if (includesUnreadable) {
+            persistence.surviveUnreadableSnapshots();
+        }
+    }
+
+    private void afterWork() {
+        reportSize();
+        var failure = holder.failure();
+        if (!failure.equals(reportedFailure)) {
+            reportedFailure = failure;
+            failure.ifPresent(onFailure);
+        }
     }
 
     // ---- the log
@@ -148,20 +213,29 @@ public final class Engine implements StateAdmin {
 
     /**
      * Applies a committed entry. If the work throws, the node stops.
+     * @param isLong returns whether the work is too long for the node's thread. It may read a state in memory.
      *
      * @param work changes the state, and accounts for that with the quota
      * @param then receives the result on the node's thread, or nothing if the entry was skipped. For a state in memory,
      *     no other task runs in between.
      */
-    public <T> void apply(long index, Callable<T> work, Consumer<Optional<T>> then) {
+    public <T> void apply(long index, BooleanSupplier isLong, Callable<T> work, Consumer<Optional<T>> then) {
         persistence.delivered(index);
+        if (startIndex == 0) {
+            startIndex = raft.status().core().last().index();
+        }
+        Callable<Optional<T>> counted = () -> {
+            var result = holder.advanceTo(index) ? Optional.of(work.call()) : Optional.<T>empty();
+            quota.recount();
+            return result;
+        };
         executor.update(
                 () -> "apply the entry at index " + index,
-                false,
-                () -> holder.advanceTo(index) ? Optional.of(work.call()) : Optional.<T>empty(),
+                () -> quota.mayScan() || isLong.getAsBoolean(),
+                counted,
                 result -> {
+                    surveys.changed();
                     then.accept(result);
-                    watchQuota();
                 });
     }
 
@@ -198,7 +272,7 @@ public final class Engine implements StateAdmin {
     private void replaced() {
         images.replaced();
         restores.uploadChanged();
-        watchQuota();
+        surveys.changed();
     }
 
     /**
@@ -216,18 +290,58 @@ public final class Engine implements StateAdmin {
         persistence.store();
     }
 
+    /** Returns whether the state has failed, and has not been stored since. */
+    public boolean hasFailed() {
+        return holder.failure().isPresent();
+    }
+
+    /** Returns the size of the state if a {@link #savepoint} has to write all of it, and otherwise 0. */
+    public long storingBytes() {
+        return holder.state() instanceof State.OnDisk ? 0 : quota.lastSizeBytes();
+    }
+
+    /** Stores the state before any further entry, and returns a promise of whether a rollback now starts from there. */
+    public Promise<Boolean> savepoint() {
+        var stored = persistence.savepoint();
+        savepoint = Deadlines.within(node, SAVEPOINT_TIMEOUT, stored);
+        return stored;
+    }
+
     /**
      * {@linkplain State#reset Resets} the state, and has the log delivered again.
      *
-     * @param resumed runs before the first entry that is repeated
+     * @param resumed runs before the first entry that is repeated, and not at all if the reset fails
      */
     public void rollBack(Runnable resumed) {
-        persistence.rewound(0);
-        executor.update(() -> "roll back the state machine", true, holder::rewind, index -> {
+        savepoint.whenDone(stored -> {
             if (raft.isRunning()) {
-                internals.redeliver(index, () -> resume(index, resumed));
+                persistence.rewound(0);
+                executor.update(
+                        () -> "roll back the state machine",
+                        true,
+                        holder::rewind,
+                        reset -> reset.ifPresent(index -> repeatFrom(index, resumed)));
             }
         });
+    }
+
+    private void repeatFrom(long index, Runnable resumed) {
+        if (!raft.isRunning()) {
+            return;
+        }
+        if (persistence.canRepeatFrom(index)) {
+            internals.redeliver(index, () -> resume(index, resumed));
+            return;
+        }
+        var loss = new InvariantViolation("its files end at index " + index
+                + ", before its last commit. Start this node with neither its data folder nor the machine's files");
+        update(
+                "roll back",
+                () -> {
+                    holder.fail("roll back the state machine", loss);
+                    return true;
+                },
+                failed -> afterWork());
     }
 
     private void resume(long index, Runnable resumed) {
@@ -263,16 +377,15 @@ public final class Engine implements StateAdmin {
     }
 
     /**
-     * Runs work that visits the whole state after the entry at {@code index}, which has just been passed to
-     * {@link #apply}. Nothing runs if that entry was skipped.
+     * Hashes the state after the entry at {@code index}, which has just been passed to {@link #apply}.
+     *
+     * @return a promise of the hash, which fails with {@link RaftProblem#STATE_NOT_HASHABLE}. There is no hash if the entry
+     *     was skipped, the previous one is still being computed, or a leader would have to stop for it.
      */
-    public <T> void scan(String activity, long index, Callable<T> work, Consumer<Attempt<T>> then) {
-        executor.scan(
-                activity,
-                () -> holder.logIndex() == index && holder.obstacle().isEmpty()
-                        ? Optional.of(Attempt.of(work))
-                        : Optional.<Attempt<T>>empty(),
-                result -> result.get().ifPresent(then));
+    public Promise<Optional<State.Hash>> hash(long index) {
+        // A pass would slow down the restart, and the others have made this comparison long ago.
+        boolean isStale = quota.isLarge() && index <= startIndex;
+        return isStale ? Promises.ok(Optional.empty()) : surveys.hash(index);
     }
 
     /** Returns whether the calling thread, which may be any, is running work on a state of the given node. */
@@ -282,25 +395,13 @@ public final class Engine implements StateAdmin {
 
     // ---- the quota
 
-    /** Measures a state in memory when that is due. One on disk is measured at each commit. */
-    private void watchQuota() {
-        if (!isMeasuring && holder.state() instanceof State.InMemory && quota.isMeasurementDue()) {
-            isMeasuring = true;
-            executor.scanNext(
-                    "measure the state",
-                    () -> {
-                        quota.measureIfDue();
-                        return true;
-                    },
-                    measured -> {
-                        isMeasuring = false;
-                        reportSize();
-                    });
-        }
-        reportSize();
+    /** Takes note that the state retains events. The listener receives the heap that they may take, whenever it changes. */
+    public void budgetEvents(LongConsumer listener) {
+        share.publishes(listener);
     }
 
     private long reportSize() {
+        share.update(isBudgeted ? quota.heapBytes() : 0);
         long bytes = quota.lastSizeBytes();
         if (bytes != reportedBytes) {
             reportedBytes = bytes;
@@ -311,9 +412,7 @@ public final class Engine implements StateAdmin {
 
     @Override
     public long sizeBytes() {
-        if (executor.isImmediate()) {
-            var unused = read(quota::sizeBytes);
-        }
+
         return reportSize();
     }
 
@@ -354,7 +453,32 @@ public final class Engine implements StateAdmin {
         return restores.commit(id);
     }
 
+    @Override
+    public Promise<Boolean> abortRestore() {
+        return restores.abort();
+    }
+
+    @Override
+    public boolean isBusy() {
+        return turns.isBusy();
+    }
+
+    @Override
+    public Promise<GroupRequest.BackupPart> readImage(long id, long offset) {
+        return snapshotsForLeader.read(id, offset);
+    }
+
     // ---- the group
+
+    /** Adds a remark to the report of a task that is stuck. Any thread may call the supplier. */
+    public void explainStallsWith(Supplier<String> remark) {
+        executor.explainStallsWith(remark);
+    }
+
+    /** Reports why a component keeps this member from serving, or that it no longer does. */
+    public void reportReadiness(String component, Optional<Problem> obstacle) {
+        obstacle.ifPresentOrElse(problem -> internals.notReady(component, problem), () -> internals.ready(component));
+    }
 
     /** Returns the number that distinguishes the running group from others of the same name, or 0 if it has none. */
     public long groupNumber() {
@@ -372,10 +496,12 @@ public final class Engine implements StateAdmin {
 
     /** Returns what needs an operator's attention. */
     public List<Problem> problems() {
-        if (quota.problem().isPresent()) {
-            var unused = sizeBytes(); // deletions alone do not make a measurement due
-        }
-        return Stream.of(images.problem(), quota.problem(), restores.problem())
+
+        return Stream.of(
+                        holder.failure().map(StateFailure::problem),
+                        images.problem(),
+                        quota.problem(),
+                        restores.problem())
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -386,10 +512,18 @@ public final class Engine implements StateAdmin {
     public Promise<Boolean> stop() {
         persistence.stop();
         restores.stop();
+        surveys.stop();
+        share.release();
         node.monitoring().unregisterMeter(SIZE_GAUGE, group);
         node.monitoring().unregisterMeter(QUOTA_GAUGE, group);
         var stopped = new Promise<Boolean>();
-        update("commit and close the machine", () -> close(true), done -> stopped.complete(new Outcome.Ok<>(done)));
+        update("commit and close the machine", () -> Attempt.of(() -> close(true)), closed -> {
+            // The log has all that the last commit lacks.
+            closed.failure()
+                    .ifPresent(failure ->
+                            log.warn("{} {}: cannot commit and close the machine", node.nodeId(), group, failure));
+            stopped.complete(new Outcome.Ok<>(closed.failure().isEmpty() && closed.get()));
+        });
         return stopped;
     }
 
@@ -408,8 +542,9 @@ public final class Engine implements StateAdmin {
             return false;
         }
         try (disk) {
-            if (commits) {
-                holder.commit(0);
+            if (commits && holder.obstacle().isEmpty() && !holder.commit(0)) {
+                var failure = holder.failure().orElseThrow();
+                throw new IOException(failure.problem().text(), failure.cause());
             }
             return true;
         } finally {

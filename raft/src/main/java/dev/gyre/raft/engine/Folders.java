@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,6 +32,17 @@ public final class Folders {
             for (var each : List.of(folder, folder.resolve(".."))) {
                 try (var channel = FileChannel.open(each)) {
                     channel.force(true);
+                }
+            }
+        }
+    }
+
+    /** Deletes a folder with everything in it, if it exists. */
+    public static void deleteTree(Path folder) throws IOException {
+        if (Files.exists(folder)) {
+            try (var files = Files.walk(folder)) {
+                for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.delete(file);
                 }
             }
         }

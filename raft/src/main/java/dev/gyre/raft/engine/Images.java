@@ -1,112 +1,136 @@
 package dev.gyre.raft.engine;
 
 import dev.gyre.core.ErrorCode;
-import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/**
- * Encodes the state for snapshots and backups, on a background thread. Entries wait for that unless the state has made
- * a copy. One image is encoded at a time, so that the heap holds at most one copy.
- */
+/** Encodes the state for snapshots and backups. One image is made at a time, so that the heap holds at most one. */
 final class Images {
+    private static final Logger log = LoggerFactory.getLogger(Images.class);
+
     /** The state as it was after the entry at {@code logIndex}. Its receiver has to {@link #release} it. */
     record Encoded(long logIndex, State.Image image) {}
 
-    private record Request(Callable<StateHolder.Captured> capture, Promise<Encoded> result) {}
+    private record Request(
+            Callable<Passes.Source<State.Image>> source,
+            Optional<String> follower,
+            boolean isSpooled,
+            Promise<Encoded> result) {}
 
     /** A request is refused beyond this. One is for a snapshot, and the others are backups that are taken at once. */
     private static final int MAX_WAITING = 8;
 
-    private final NodeContext<?, Runnable> node;
-    private final State state;
+    private final String label;
     private final StateExecutor executor;
+    private final Passes passes;
+    private final ImageFetcher fetcher;
     private final StateQuota quota;
+    private final Optional<Path> scratch;
     private final ArrayDeque<Request> requests = new ArrayDeque<>();
-
     /** Why the last attempt to encode the state has failed. */
     private Optional<Problem> problem = Optional.empty();
 
-    Images(NodeContext<?, Runnable> node, State state, StateExecutor executor, StateQuota quota) {
-        this.state = state;
-        this.node = node;
+    /** @param label the node and the group, for log lines */
+    Images(
+            String label,
+            StateExecutor executor,
+            Passes passes,
+            ImageFetcher fetcher,
+            StateQuota quota,
+            Optional<Path> scratch) {
+        this.label = label;
         this.executor = executor;
+        this.passes = passes;
+        this.fetcher = fetcher;
         this.quota = quota;
+        this.scratch = scratch;
     }
 
-    /** @param capture captures the state when it is this request's turn */
-    Promise<Encoded> encode(Callable<StateHolder.Captured> capture) {
+    /**
+     * Encodes the state when it is this request's turn.
+     *
+     * @param follower the member whose snapshot is used if entries would have to wait for this one's
+     * @param isSpooled whether to move the image to a file, after which it needs no heap and no code of the application
+     */
+    Promise<Encoded> encode(Callable<Passes.Source<State.Image>> source, Optional<String> follower, boolean isSpooled) {
         if (requests.size() == MAX_WAITING) {
             return Promises.unavailable(RaftProblem.GROUP_BUSY.problem(MAX_WAITING + " backups are already waiting"));
         }
-        var request = new Request(capture, new Promise<>());
+        var request = new Request(source, follower, isSpooled, new Promise<>());
         requests.add(request);
         if (requests.size() == 1) {
-            start(request);
+            start(request, follower.isEmpty());
         }
         return request.result;
     }
 
-    private void start(Request request) {
-        // Only an obstacle is an answer. Any other failure to capture is one of the disk, and stops the node.
-        Callable<Outcome<StateHolder.Captured>> capture = () -> {
-            try {
-                return new Outcome.Ok<>(request.capture.call());
-            } catch (RpcError obstacle) {
-                return Outcome.of(obstacle);
-            }
-        };
-        executor.update(() -> "capture the state", false, capture, outcome -> {
-            switch (outcome) {
-                case Outcome.Ok<StateHolder.Captured>(var captured) -> encode(captured);
-                case Outcome.Failed<StateHolder.Captured>(var error) -> finish(Outcome.of(error));
-                case Outcome.Unknown<StateHolder.Captured>(var error) -> finish(Outcome.of(error));
+    private void start(Request request, boolean mayPause) {
+        passes.run("capture the state", mayPause, request.source, result -> {
+            switch (result) {
+                case Passes.Done<State.Image> done -> complete(done, request.isSpooled);
+                case Passes.Declined<State.Image>(var mark) -> fetch(request, mark);
+                case Passes.Obstructed<State.Image>(var reason) -> finish(Outcome.of(reason));
+                case Passes.Failed<State.Image>(var reason) -> failed(reason);
             }
         });
     }
 
-    /** Runs work that makes a copy of a state on the heap, after any other such work. There is room for only one. */
-    static <T> T exclusively(State state, Callable<T> work) throws Exception {
-        if (state instanceof State.OnDisk) {
-            return work.call();
-        }
-        synchronized (state) {
-            return work.call();
-        }
+    private void fetch(Request request, StateQuota.Mark mark) {
+        var follower = request.follower.orElseThrow();
+        fetcher.fetch(follower).whenDone(outcome -> {
+            if (outcome instanceof Outcome.Ok<Encoded>(var encoded)) {
+                succeeded(encoded, mark);
+            } else {
+                log.info(
+                        "{}: commands wait for a snapshot, because {} has provided none: {}", label, follower, outcome);
+                start(request, true);
+            }
+        });
     }
 
-    private void encode(StateHolder.Captured captured) {
-        Callable<State.Image> encoding =
-                () -> exclusively(state, captured.capture().encoding());
-        if (captured.capture().isCopy()) {
-            Background.run(node, encoding, image -> encoded(captured, image));
-        } else {
-            executor.scanNext("encode the state", encoding, image -> encoded(captured, image));
-        }
+    private void complete(Passes.Done<State.Image> done, boolean isSpooled) {
+        var image = done.value();
+        Callable<State.Image> completion = () -> {
+            image.verify();
+            return isSpooled ? SpooledImage.of(image, scratch) : image;
+        };
+        passes.inBackground(completion, result -> {
+            if (isSpooled || result.failure().isPresent()) {
+                release(new Encoded(done.logIndex(), image));
+            }
+            result.failure()
+                    .ifPresentOrElse(
+                            failure -> failed(Attempt.describe(failure)),
+                            () -> succeeded(new Encoded(done.logIndex(), result.get()), done.mark()));
+        });
     }
 
-    private void encoded(StateHolder.Captured captured, Attempt<State.Image> result) {
-        problem = result.failure()
-                .map(failure -> RaftProblem.STATE_NOT_ENCODABLE.problem(
-                        "no snapshot or backup can be taken, so the log keeps growing: " + Attempt.describe(failure)));
-        if (problem.isPresent()) {
-            finish(Outcome.of(new RpcError(ErrorCode.ABORT, problem.get())));
-            return;
-        }
-        var image = result.get();
-        image.sizeBytes()
+    private void succeeded(Encoded encoded, StateQuota.Mark mark) {
+        problem = Optional.empty();
+        encoded.image
+                .sizeBytes()
                 .ifPresent(bytes -> executor.read(() -> {
-                    quota.measuredAt(captured.mark(), bytes);
+                    quota.measuredAt(mark, bytes);
                     return true;
                 }));
-        finish(new Outcome.Ok<>(new Encoded(captured.logIndex(), image)));
+        finish(new Outcome.Ok<>(encoded));
+    }
+
+    private void failed(String reason) {
+        problem = Optional.of(RaftProblem.STATE_NOT_ENCODABLE.problem(
+                "no snapshot or backup can be taken, so the log may keep growing: " + reason));
+        finish(Outcome.of(new RpcError(ErrorCode.ABORT, problem.get())));
     }
 
     private void finish(Outcome<Encoded> outcome) {
@@ -114,20 +138,28 @@ final class Images {
         var next = requests.peekFirst();
         finished.result.complete(outcome);
         if (next != null) {
-            start(next);
+            start(next, next.follower.isEmpty());
         }
     }
 
     /** Closes an image that is no longer needed. */
     void release(Encoded encoded) {
-        executor.update(
-                () -> "close the checkpoint at index " + encoded.logIndex,
-                false,
-                () -> {
-                    encoded.image.close();
-                    return true;
-                },
-                closed -> {});
+        Callable<Boolean> closing = () -> {
+            encoded.image.close();
+            return true;
+        };
+        Consumer<Attempt<Boolean>> report = result -> result.failure()
+                .ifPresent(failure ->
+                        log.warn("{}: cannot close the checkpoint at index {}", label, encoded.logIndex, failure));
+        if (encoded.image instanceof SpooledImage) {
+            passes.inBackground(closing, report); // freeing a large file takes time
+        } else {
+            executor.update(
+                    () -> "close the checkpoint at index " + encoded.logIndex,
+                    false,
+                    () -> Attempt.of(closing),
+                    report);
+        }
     }
 
     /** Takes note that the state has been replaced. */

@@ -5,10 +5,13 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
+import dev.gyre.raft.admin.Promises;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -16,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides when the state is stored, and exchanges snapshots with Raft. A state in memory is encoded whenever Raft wants
- * to cut its log. A state on disk only commits for that, and is copied when a follower needs it.
+ * to cut its log. A state on disk only commits for that, and is copied when a follower needs it. The members take {@link Turns}
+ * with the snapshots of a large state.
  */
 final class Persistence {
     private static final Logger log = LoggerFactory.getLogger(Persistence.class);
@@ -27,11 +31,22 @@ final class Persistence {
     /** An attempt to encode the state holds up entries, so one that has failed is repeated only this often. */
     private static final Duration RECHECK_INTERVAL = Duration.ofMinutes(1);
 
+    /** Raft asks only once for a checkpoint, and a follower is waiting for it. */
+    private static final Duration CHECKPOINT_RETRY_DELAY = Duration.ofSeconds(5);
+
+    /** A commit that fails costs a rollback, so the interval doubles with each, up to this many times. */
+    private static final int MAX_COMMIT_DOUBLINGS = 5;
+
+    /** Raft does not report when a snapshot has become durable, which takes about one sync. */
+    private static final Duration DURABILITY_POLL = Duration.ofMillis(5);
+
     private final NodeContext<?, Runnable> node;
     private final RaftService<?> raft;
     private final StateHolder holder;
     private final StateExecutor executor;
     private final Images images;
+    private final Turns turns;
+    private final StateQuota quota;
     private final Runnable onHaltedCheckpoint;
     private final long recoveredIndex;
 
@@ -41,9 +56,13 @@ final class Persistence {
     /** Counts the rollbacks, each of which invalidates the images that were begun before it. */
     private volatile long rollbacks;
 
+    /** The index up to which Raft waits for a commit. It does not ask again if that commit fails. */
+    private long cutIndex = Long.MAX_VALUE;
+
     private boolean isCommitScheduled;
     private boolean isRecheckScheduled;
-    private boolean isTakingSnapshot;
+    private Promise<Boolean> snapshot = Promises.ok(true);
+    private boolean survivesUnreadable;
     private boolean isCheckpointOwed;
     private boolean isStopped;
 
@@ -57,6 +76,8 @@ final class Persistence {
             StateHolder holder,
             StateExecutor executor,
             Images images,
+            Turns turns,
+            StateQuota quota,
             LongConsumer onRestore,
             Runnable onHaltedCheckpoint)
             throws IOException {
@@ -66,12 +87,14 @@ final class Persistence {
         this.holder = holder;
         this.executor = executor;
         this.images = images;
+        this.turns = turns;
+        this.quota = quota;
         recoveredIndex = holder.recover();
         deliveredIndex = recoveredIndex;
         switch (holder.state()) {
             case State.InMemory state ->
                 raft.restoreWithIndexBy(
-                        in -> holder.read(state, in), (contents, index) -> install(contents, index, onRestore));
+                        in -> read(state, in), (contents, index) -> install(contents, index, onRestore));
             case State.OnDisk state -> {
                 raft.restoreWithIndexBy(in -> restore(state, in), (done, index) -> {
                     deliveredIndex = index;
@@ -82,11 +105,24 @@ final class Persistence {
         }
     }
 
-    private void install(StateHolder.Contents contents, long index, LongConsumer onRestore) {
+    /** Makes a snapshot that cannot be read a failure of the state, instead of one of the node's storage. */
+    void surviveUnreadableSnapshots() {
+        survivesUnreadable = true;
+    }
+
+    private Attempt<StateHolder.Contents> read(State.InMemory state, InputStream in) throws IOException {
+        if (survivesUnreadable) {
+            return Attempt.of(() -> holder.read(state, in));
+        }
+        var contents = holder.read(state, in);
+        return Attempt.of(() -> contents);
+    }
+
+    private void install(Attempt<StateHolder.Contents> contents, long index, LongConsumer onRestore) {
         deliveredIndex = index;
         executor.update(
                 () -> "restore the snapshot at index " + index,
-                false,
+                true,
                 () -> {
                     holder.restore(contents, index);
                     return index;
@@ -95,7 +131,7 @@ final class Persistence {
     }
 
     /** Runs on Raft's thread, because the stream is open only there. Raft delivers no entry meanwhile. */
-    private boolean restore(State.OnDisk state, InputStream in) throws IOException {
+    private boolean restore(State.OnDisk state, InputStream in) {
         executor.lock().lock();
         try {
             holder.restore(state, in);
@@ -114,9 +150,10 @@ final class Persistence {
         deliveredIndex = index;
         if (!isCommitScheduled && isOnDisk()) {
             isCommitScheduled = true;
-            node.timers().after(COMMIT_INTERVAL, () -> {
+            int doublings = Math.min(holder.failure().map(StateFailure::inARow).orElse(0), MAX_COMMIT_DOUBLINGS);
+            node.timers().after(COMMIT_INTERVAL.multipliedBy(1L << doublings), () -> {
                 isCommitScheduled = false;
-                commit(() -> {});
+                commit();
             });
         }
     }
@@ -124,13 +161,9 @@ final class Persistence {
     /** Lets Raft discard its log up to {@code index}. */
     void snapshotRequested(long index) {
         deliveredIndex = Math.max(deliveredIndex, index);
-        long generation = rollbacks;
         if (isOnDisk()) {
-            commit(() -> {
-                if (generation == rollbacks) {
-                    raft.persisted(index);
-                }
-            });
+            cutIndex = index;
+            commit();
         } else {
             takeSnapshot();
         }
@@ -141,19 +174,60 @@ final class Persistence {
         snapshotRequested(deliveredIndex);
     }
 
+    /** Stores the state before any further entry, and returns a promise of whether a rollback now starts from there. */
+    Promise<Boolean> savepoint() {
+        long index = deliveredIndex;
+        if (isOnDisk()) {
+            commit();
+            return Promises.ok(true);
+        }
+        if (index <= snapshotIndex()) {
+            return Promises.ok(true);
+        }
+        var durable = new Promise<Boolean>();
+        encodeSnapshot(Optional.empty()).whenDone(isWritten -> {
+            if (isWritten.orThrow()) {
+                awaitSnapshot(index, durable);
+            } else {
+                durable.complete(isWritten);
+            }
+        });
+        return durable;
+    }
+
+    private long snapshotIndex() {
+        return raft.status().core().snapshot().last().index();
+    }
+
+    private void awaitSnapshot(long index, Promise<Boolean> durable) {
+        if (snapshotIndex() >= index || !raft.isRunning()) {
+            durable.complete(new Outcome.Ok<>(raft.isRunning()));
+        } else {
+            node.timers().after(DURABILITY_POLL, () -> awaitSnapshot(index, durable));
+        }
+    }
+
+    /** Returns whether Raft can deliver everything that follows an index again. */
+    boolean canRepeatFrom(long index) {
+        boolean hasCopy = !raft.status().core().snapshot().isMarker() && snapshotIndex() > recoveredIndex;
+        return hasCopy || index >= Math.max(recoveredIndex, snapshotIndex());
+    }
+
     /** Takes note that the state is being reset to the given index. */
     void rewound(long index) {
         rollbacks = Math.incrementExact(rollbacks);
         deliveredIndex = index;
     }
 
-    private void commit(Runnable then) {
+    private void commit() {
+        long generation = rollbacks;
         long index = deliveredIndex;
         if (!isStopped) {
             executor.update(
                     () -> "commit the state at index " + index, false, () -> holder.commit(index), isDurable -> {
-                        if (isDurable) {
-                            then.run();
+                        if (isDurable && index >= cutIndex && generation == rollbacks) {
+                            cutIndex = Long.MAX_VALUE;
+                            raft.persisted(index);
                         }
                     });
         }
@@ -161,7 +235,27 @@ final class Persistence {
 
     /** Returns an image for a backup, which includes every entry that has been delivered. */
     Promise<Images.Encoded> backup() {
-        var image = images.encode(holder::backup);
+        if (!isOnDisk()) {
+            return encode(holder::backup);
+        }
+        // A client that gets no answer asks the next member, so a checkpoint that hangs would stop them all.
+        return Promises.andThen(
+                turns.ask(),
+                answers -> answers.busy().isEmpty()
+                        ? encode(holder::backup)
+                        : Promises.unavailable(RaftProblem.GROUP_BUSY.problem(
+                                "the machine of " + answers.busy().getFirst()
+                                        + " is taking a checkpoint: try again, and restart that node if this lasts")));
+    }
+
+    /** Returns a snapshot for a leader that would have to stop for its own. */
+    Promise<Images.Encoded> snapshotForLeader() {
+        return encode(snapshotSource()).map(ImageFetcher::withIndex);
+    }
+
+    private Promise<Images.Encoded> encode(Callable<Passes.Source<State.Image>> source) {
+        var image = images.encode(source, Optional.empty(), false);
+        turns.occupy(image);
         image.whenDone(outcome -> scheduleRecheck());
         return image;
     }
@@ -179,29 +273,59 @@ final class Persistence {
         }
     }
 
-    private void takeSnapshot() {
-        if (isTakingSnapshot || isStopped) {
-            return;
+    /** Takes a snapshot in this member's turn, unless one is under way, and returns a promise of the end of the attempt. */
+    Promise<Boolean> takeSnapshot() {
+        if (!snapshot.isDone() || isStopped) {
+            return snapshot;
         }
-        isTakingSnapshot = true;
+        var attempt = new Promise<Boolean>();
+        snapshot = attempt;
         isCheckpointOwed = false;
+        if (isOnDisk() || !quota.isLarge()) {
+            encodeSnapshot(Optional.empty()).whenDone(attempt::complete);
+        } else {
+            turns.await(idle -> {
+                var follower = turns.leads(1) && !idle.isEmpty()
+                        ? Optional.of(idle.get(node.random().nextInt(idle.size())))
+                        : Optional.<String>empty();
+                encodeSnapshot(follower).whenDone(attempt::complete);
+            });
+        }
+        return attempt;
+    }
+
+    private Callable<Passes.Source<State.Image>> snapshotSource() {
         long index = deliveredIndex;
         long generation = rollbacks;
+        boolean areAllCurrent = quota.isLarge() && turns.areAllCurrent();
         // Entries that are applied before the capture raise its index. A rollback before it must not.
-        Callable<StateHolder.Captured> capture = () -> holder.snapshot(generation == rollbacks ? index : 0);
-        images.encode(capture).whenDone(outcome -> {
-            isTakingSnapshot = false;
-            if (outcome instanceof Outcome.Ok<Images.Encoded>(var encoded)) {
-                provide(encoded, generation);
-            } else if (outcome instanceof Outcome.Failed<Images.Encoded>(var error)
+        return () -> holder.snapshot(generation == rollbacks ? index : 0, areAllCurrent);
+    }
+
+    /** Returns a promise of whether Raft has been given a snapshot. It does not fail. */
+    private Promise<Boolean> encodeSnapshot(Optional<String> follower) {
+        long generation = rollbacks;
+        // A checkpoint that throws in Raft's writer would stop the node, and a restore in progress needs the heap.
+        var image = images.encode(
+                snapshotSource(), follower, isOnDisk() || holder.upload().isPresent());
+        turns.occupy(image);
+        return image.map(encoded -> provide(encoded, generation)).then(outcome -> {
+            if (outcome instanceof Outcome.Ok) {
+                return Promise.of(outcome);
+            }
+            if (outcome instanceof Outcome.Failed<Boolean>(var error)
                     && error.code().equals(ErrorCode.ABORT)) {
                 // The node keeps its log and continues to serve. Raft asks again when the log has grown further.
-                log.error("{} at index {}: {}", node.nodeId(), index, error.problem());
+                log.error("{} at index {}: {}", node.nodeId(), deliveredIndex, error.problem());
                 scheduleRecheck();
+                if (isOnDisk()) {
+                    node.timers().after(CHECKPOINT_RETRY_DELAY, this::takeSnapshot);
+                }
             } else {
                 isCheckpointOwed = isOnDisk();
                 node.timers().after(COMMIT_INTERVAL, this::retrySnapshot);
             }
+            return Promises.ok(false);
         });
     }
 
@@ -221,13 +345,20 @@ final class Persistence {
         }
     }
 
-    private void provide(Images.Encoded encoded, long generation) {
-        if (generation != rollbacks || encoded.logIndex() > deliveredIndex) {
+    private boolean provide(Images.Encoded encoded, long generation) {
+        // A follower's snapshot may end with entries of Raft itself, of which the engine does not learn.
+        long lastIndex = isOnDisk() ? deliveredIndex : raft.status().appliedIndex();
+        if (generation != rollbacks || encoded.logIndex() > lastIndex) {
             images.release(encoded); // a rollback or a restore has overtaken the request
             node.timers().after(COMMIT_INTERVAL, this::takeSnapshot);
-        } else {
-            raft.snapshot(encoded.logIndex(), encoded.image()::write).whenDone(written -> images.release(encoded));
+            return false;
         }
+        var written = raft.snapshot(encoded.logIndex(), encoded.image()::write);
+        if (!isOnDisk()) {
+            turns.occupy(written);
+        }
+        written.whenDone(outcome -> images.release(encoded));
+        return true;
     }
 
     /** Stops a leader whose state is ahead of its log. A leader has every committed entry, so the two cannot match. */

@@ -19,7 +19,9 @@ import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.ReplicaFlags;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -36,7 +38,8 @@ import java.util.regex.Pattern;
  *
  * <ul>
  *   <li>Before an upload begins, every member must confirm it. A member of an earlier release could not read the entries.
- *   <li>Before the commit, every member that answers must have verified the digest and read the backup.
+ *   <li>Before the commit, a majority and every other member that answers must have verified the digest, and have
+ *       had its state read the backup.
  * </ul>
  *
  * <p>The id of an upload is the index of its first entry, which is never used again. A late copy of a commit therefore
@@ -44,8 +47,12 @@ import java.util.regex.Pattern;
  */
 final class Restores {
     /** The replicated part of a restore, as a linearizable read has found it. */
-    record View(Optional<Upload> upload, Optional<Control.Result> lastRestore) {
+    record View(
+            Optional<Upload> upload, Optional<Control.Result> lastRestore, Optional<StateHolder.Refusal> lastRefusal) {
         Upload upload(long id) {
+            if (lastRefusal.isPresent() && lastRefusal.get().restore() == id) {
+                throw refusal(lastRefusal.get().reason());
+            }
             return upload.filter(current -> current.id() == id).orElseThrow(() -> StateHolder.notInProgress(id));
         }
     }
@@ -137,6 +144,22 @@ final class Restores {
                 .map(Control.Result::index);
     }
 
+    /** Discards the upload, and returns a promise of whether there was one that has not been restored. */
+    Promise<Boolean> abort() {
+        return andThen(
+                read.get(),
+                view -> view.upload()
+                        .map(upload -> abort(upload.id(), upload.received()))
+                        .orElseGet(() -> Promises.ok(false)));
+    }
+
+    private Promise<Boolean> abort(long id, long received) {
+        // The step has no effect if a part has overtaken it.
+        return andThen(
+                propose(new Control.Abandon(id, received)),
+                result -> result.received() == received ? Promises.ok(true) : abort(id, result.received()));
+    }
+
     /** Checks an upload at all members, and discards it if it is complete and yet cannot be restored. */
     private Promise<Boolean> abandonIfRefused(Upload upload) {
         return checkEverywhere(upload.id(), upload.size())
@@ -154,6 +177,7 @@ final class Restores {
         if (id == 0) {
             return Promises.ok(true);
         }
+        uploadChanged(); // its client is still waiting
         return andThen(andThen(read.get(), view -> verify(view.upload(id))), sizeBytes -> {
             requireRoom(sizeBytes);
             return Promises.ok(true);
@@ -162,6 +186,11 @@ final class Restores {
 
     private void requireRoom(long sizeBytes) {
         boolean isOnHeap = holder.folder().isEmpty();
+        if (!quota.fitsNode(sizeBytes) && quota.allowsRestoring(sizeBytes)) {
+            throw refusal(RaftProblem.NODE_MEMORY_FULL.problem(
+                    "the backup needs at least " + sizeBytes + " bytes, for which the other groups of " + node.nodeId()
+                            + " leave no room: restart it with a larger heap"));
+        }
         if (!quota.allowsRestoring(sizeBytes) || (isOnHeap && sizeBytes > node.memoryBytes() / 2)) {
             throw refusal(RaftProblem.STATE_QUOTA_EXCEEDED.problem(
                     "the backup needs at least " + sizeBytes + " bytes, which is too much for the state quota or"
@@ -176,42 +205,55 @@ final class Restores {
             throw refusal(RaftProblem.BACKUP_UNREADABLE.problem(
                     "only " + complete.received() + " of " + complete.size() + " bytes have been uploaded"));
         }
-        if (verification.isDone() || verifiedId != complete.id()) {
+        if (verifiedId != complete.id() || (verification.isDone() && !(verification.outcome() instanceof Outcome.Ok))) {
             var result = new Promise<Long>();
             verification = result;
             verifiedId = complete.id();
+            Callable<Long> staging = () -> {
+                var replacement = holder.exclusively(() -> complete.verify(holder.state()));
+                replacement.rehearse();
+                return replacement.sizeBytes();
+            };
             Background.run(
                     node,
-                    () -> complete.verify(holder.state()).sizeBytes(),
-                    size -> result.complete(size.failure()
-                            .map(failure -> Outcome.<Long>of(unreadable(failure)))
-                            .orElseGet(() -> new Outcome.Ok<>(size.get()))));
+                    staging,
+                    size -> result.complete(size.toOutcome(ErrorCode.PRECONDITION_FAILED, this::unreadable)));
         }
         return node.guarded(verification);
     }
 
-    private RpcError unreadable(Throwable failure) {
-        return refusal(RaftProblem.BACKUP_UNREADABLE.problem(node.nodeId()
+    private Problem unreadable(Throwable failure) {
+        return RaftProblem.BACKUP_UNREADABLE.problem(node.nodeId()
                 + " cannot read the backup, which is damaged or belongs to another service: "
-                + (failure instanceof IllegalArgumentException ? failure.getMessage() : Attempt.describe(failure))));
+                + (failure instanceof IllegalArgumentException ? failure.getMessage() : Attempt.describe(failure)));
     }
 
-    /** Runs a check here, and then at all other members. */
+    /** Runs a check at all members at once. */
     private Promise<Boolean> checkEverywhere(long id, long size) {
         boolean isProbe = id == 0;
         // The read makes sure that this node knows the current members.
-        return andThen(andThen(read.get(), view -> check(id, size)), own -> {
+        return andThen(read.get(), view -> {
+            var own = check(id, size);
             var others = raft.status().core().membership().all().stream()
                     .filter(member -> !member.equals(node.nodeId()))
                     .toList();
             var replies = others.stream()
                     .map(member -> peers.checkUpload(member, id, size, isProbe ? PROBE_TIMEOUT : VERIFY_TIMEOUT))
                     .toList();
-            return andThen(Promise.all(replies), outcomes -> {
+            return andThen(andThen(own, checked -> Promise.all(replies)), outcomes -> {
+                var voters = raft.status().core().membership().voters();
+                var silent = new ArrayList<String>();
                 for (int i = 0; i < others.size(); i++) {
                     requireConsent(others.get(i), outcomes.get(i), isProbe);
+                    if (!(outcomes.get(i) instanceof Outcome.Ok) && voters.contains(others.get(i))) {
+                        silent.add(others.get(i));
+                    }
                 }
-                return Promises.ok(true);
+                return 2 * silent.size() < voters.size()
+                        ? Promises.ok(true)
+                        : Promises.unavailable(RaftProblem.MEMBER_SILENT.problem(
+                                "a majority must read the backup before it is restored, but " + silent
+                                        + " have not done so yet: try again"));
             });
         });
     }

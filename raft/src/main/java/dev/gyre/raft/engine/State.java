@@ -25,32 +25,66 @@ public sealed interface State {
             return OptionalLong.empty();
         }
 
+        /** Checks that the image can be restored. It runs on a background thread, while entries are applied. */
+        default void verify() throws IOException {}
+
         @Override
         default void close() throws IOException {}
     }
 
     /**
-     * A state that is about to be encoded.
+     * A state that is about to be read as a whole.
      *
-     * @param isCopy whether {@code encoding} reads a copy, so that entries can be applied while it runs
-     * @param encoding runs on a background thread
+     * @param isCopy whether {@code pass} reads a frozen view, so that entries can be applied while it runs
+     * @param pass runs at most once, on a background thread
      */
-    record Capture(boolean isCopy, Callable<Image> encoding) {}
+    record Capture<T>(boolean isCopy, Callable<T> pass) {}
+
+    /** A hash by which replicas are compared. Hashes of different methods say nothing about each other. */
+    record Hash(int method, long value) {
+        /** The method of release 0.3.0, and of hashes that the application computes. */
+        public static final int FIRST_METHOD = 1;
+    }
+
+    /** The result of a pass that keeps no bytes. */
+    record Survey(OptionalLong sizeBytes, Optional<Hash> hash) {}
 
     /** A state that has been read and verified, and is not in use yet. */
     interface Replacement {
         /** Returns its size as the quota counts it. */
         long sizeBytes();
 
+        /** Tries the installation on a state that is thrown away, unless reading has already shown that it works. */
+        default void rehearse() throws Exception {}
+
         /** Makes it the current state. It is called at most once. */
         void install() throws Exception;
     }
 
-    /** Captures the state for a snapshot that includes the log up to {@code logIndex}. */
-    Capture snapshot(long logIndex) throws IOException;
+    /**
+     * Captures the state for a snapshot that includes the log up to {@code logIndex}.
+     *
+     * @param areAllCurrent whether every member is known to run release 0.4.0 or later, for a state that does not
+     *     replicate this knowledge
+     */
+    Capture<Image> snapshot(long logIndex, boolean areAllCurrent) throws IOException;
 
     /** Captures the state for a backup. */
-    Capture backup() throws IOException;
+    Capture<Image> backup() throws IOException;
+
+    /** Captures the state to learn its size if it is in memory, and its hash if that is asked for. */
+    Capture<Survey> survey(boolean withHash) throws IOException;
+
+    /**
+     * Runs the work that installs a backup at an entry, unless the group has refused that. If the work fails, a state
+     * may halt with an {@link #obstacle} instead of throwing.
+     *
+     * @return the reason for the refusal, if there is one
+     */
+    default Optional<String> restoreAt(long logIndex, Callable<?> installation) throws Exception {
+        installation.call();
+        return Optional.empty();
+    }
 
     /**
      * Reads a backup, on any thread and without using the current state.
@@ -62,6 +96,21 @@ public sealed interface State {
 
     /** Returns the size of the state as the quota counts it. */
     long measure() throws IOException;
+
+    /** Returns the result of {@link #measure}, if that takes a bounded amount of work. */
+    default OptionalLong trackedSize() {
+        return OptionalLong.empty();
+    }
+
+    /** Returns the heap of the timers in constant time. They count in the quota, beside {@link #measure}. */
+    default long timerBytes() {
+        return 0;
+    }
+
+    /** Returns the heap of the sessions in constant time. They count only in the budget of the node. */
+    default long sessionBytes() {
+        return 0;
+    }
 
     /** Returns why the state must be neither read nor stored for now, if that is so. */
     default Optional<Problem> obstacle() {

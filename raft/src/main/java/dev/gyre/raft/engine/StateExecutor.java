@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * Runs the tasks that use the replicated state, one at a time and in order, and reports their results on the node's
  * thread.
  *
- * <p>A short task on a state in memory runs on the node's thread, directly unless others are waiting. Slow tasks, and
- * all tasks on a state on disk, run in batches on a background thread, while the node continues to send heartbeats, vote
+ * <p>A short task on a state in memory runs on the node's thread, directly unless others are waiting. Slow tasks run
+ * on a background thread, as do batches of all tasks on a state on disk, while the node continues to send heartbeats, vote
  * and replicate. Raft's delivery is held meanwhile, so the backlog stays in Raft, whose admission control bounds it.
  */
 final class StateExecutor {
@@ -38,7 +39,7 @@ final class StateExecutor {
             Supplier<String> activity,
             Callable<T> work,
             Consumer<Attempt<T>> then,
-            boolean isSlow,
+            BooleanSupplier isSlow,
             boolean holdsDelivery) {}
 
     private final NodeContext<?, Runnable> node;
@@ -50,23 +51,31 @@ final class StateExecutor {
     /** Excludes the threads that use the state outside a task: Raft's reader of snapshots, and one that closes it. */
     private final ReentrantLock lock = new ReentrantLock();
 
+    private final Runnable afterBackground;
+
     private boolean isBusy;
+    private boolean isPaused;
     private int holdingTasks;
     private Promise<Boolean> hold = new Promise<>();
 
-    /** The activity of the latest background task. */
+    /** The activity of the latest task. */
     private volatile Supplier<String> activity = () -> "start";
+
+    private volatile Supplier<String> remark = () -> "";
 
     /**
      * @param mayBlock whether every task has to run in the background
-     * @param health reports a background task that is stuck
+     * @param health reports a task that is stuck
+     * @param afterBackground runs on the node's thread when background tasks have ended
      */
     StateExecutor(
             NodeContext<?, Runnable> node,
             Consumer<Promise<?>> holdDelivery,
             boolean mayBlock,
             String group,
-            Section health) {
+            Section health,
+            Runnable afterBackground) {
+        this.afterBackground = afterBackground;
         this.node = node;
         this.holdDelivery = holdDelivery;
         this.mayBlock = mayBlock;
@@ -76,11 +85,16 @@ final class StateExecutor {
                 "state machine " + group,
                 seconds -> "the state machine has been trying to " + activity.get() + " for " + seconds + " s, so "
                         + nodeId + " applies nothing and avoids leading."
-                        + " Take a thread dump, and check the machine's disk and locks");
+                        + " Take a thread dump, and check the machine's disk and locks" + remark.get());
     }
 
     /** Runs work that changes or stores the state. If it fails, the node stops. */
     <T> void update(Supplier<String> activity, boolean isSlow, Callable<T> work, Consumer<T> then) {
+        update(activity, isSlow ? () -> true : () -> false, work, then);
+    }
+
+    /** @param isSlow is asked on the node's thread when it is the task's turn, and may read a state in memory */
+    <T> void update(Supplier<String> activity, BooleanSupplier isSlow, Callable<T> work, Consumer<T> then) {
         Consumer<Attempt<T>> completion = result -> {
             var failure = result.failure();
             if (failure.isPresent()) {
@@ -89,17 +103,33 @@ final class StateExecutor {
             }
             then.accept(result.get());
         };
-        submit(new Task<>(activity, work, completion, isSlow || mayBlock, true), false);
+        submit(new Task<>(activity, work, completion, isSlow, true));
     }
 
-    /** Runs work that visits the whole state, and so is too slow for the node's thread. */
-    <T> void scan(String activity, Callable<T> work, Consumer<Attempt<T>> then) {
-        submit(new Task<>(() -> activity, work, then, true, true), false);
+    /** Runs work that may block, and whose failure leaves the state intact. */
+    <T> void attempt(String activity, Callable<T> work, Consumer<Attempt<T>> then) {
+        submit(new Task<>(() -> activity, work, then, () -> true, true));
     }
 
-    /** Runs a scan before all waiting tasks. Called with the result of a short task, it sees the same state. */
-    <T> void scanNext(String activity, Callable<T> work, Consumer<Attempt<T>> then) {
-        submit(new Task<>(() -> activity, work, then, true, true), true);
+    /**
+     * Lends a state in memory to a user, after the waiting tasks. No task runs until the user's promise completes.
+     *
+     * @param user is called on the node's thread
+     */
+    void pause(Supplier<Promise<?>> user) {
+        enqueue(new Task<>(() -> "pause", () -> true, turn -> pauseUntil(user.get()), () -> false, true));
+    }
+
+    private void pauseUntil(Promise<?> end) {
+        if (!end.isDone()) {
+            isPaused = true;
+            holdingTasks++;
+            end.whenDone(outcome -> node.vitalSignals().send(() -> {
+                isPaused = false;
+                release();
+                proceed();
+            }));
+        }
     }
 
     /** Runs work that reads a part of the state. The promise fails only if too many reads are waiting. */
@@ -109,20 +139,13 @@ final class StateExecutor {
                     RaftProblem.GROUP_BUSY.problem(MAX_WAITING + " reads are waiting for the state machine"));
         }
         var promise = new Promise<Attempt<T>>();
-        submit(
-                new Task<>(
-                        () -> "serve a read",
-                        work,
-                        result -> promise.complete(new Outcome.Ok<>(result)),
-                        mayBlock,
-                        false),
-                false);
+        submit(new Task<>(
+                () -> "serve a read", work, result -> promise.complete(new Outcome.Ok<>(result)), () -> false, false));
         return promise;
     }
 
-    /** Returns whether a read would run directly. */
-    boolean isImmediate() {
-        return !mayBlock && !isBusy;
+    void explainStallsWith(Supplier<String> latest) {
+        remark = latest;
     }
 
     static boolean isInsideTask(NodeContext<?, ?> node) {
@@ -133,16 +156,20 @@ final class StateExecutor {
         return lock;
     }
 
-    private void submit(Task<?> task, boolean isNext) {
-        if (!task.isSlow && !isBusy) {
-            run(task).run();
-            return;
-        }
-        if (isNext) {
-            queue.addFirst(task);
+    private boolean isSlow(Task<?> task) {
+        return mayBlock || task.isSlow.getAsBoolean();
+    }
+
+    private void submit(Task<?> task) {
+        if (isBusy || isSlow(task)) {
+            enqueue(task);
         } else {
-            queue.addLast(task);
+            run(task).run();
         }
+    }
+
+    private void enqueue(Task<?> task) {
+        queue.addLast(task);
         if (task.holdsDelivery && holdingTasks++ == 0) {
             hold = new Promise<>();
             holdDelivery.accept(hold);
@@ -160,32 +187,38 @@ final class StateExecutor {
         lock.lock();
         try {
             SERVED.set(node);
+            begin(task);
             var result = Attempt.of(task.work);
             return () -> task.then.accept(result);
         } finally {
+            watch.end();
             SERVED.set(outer);
             lock.unlock();
         }
     }
 
     private void proceed() {
-        while (!queue.isEmpty() && !queue.getFirst().isSlow) {
+        while (!queue.isEmpty() && !isSlow(queue.getFirst())) {
             var task = queue.removeFirst();
             run(task).run();
             finished(task);
+            if (isPaused) {
+                return;
+            }
         }
         if (queue.isEmpty()) {
             isBusy = false;
             return;
         }
         var batch = new ArrayList<Task<?>>();
-        while (!queue.isEmpty() && queue.getFirst().isSlow) {
+        do {
             batch.add(queue.removeFirst());
-        }
+        } while (mayBlock && !queue.isEmpty());
         begin(batch.getFirst());
         Background.run(node, () -> runAll(batch), completions -> {
             watch.end();
             completions.get().forEach(Runnable::run);
+            afterBackground.run();
             batch.forEach(this::finished);
             proceed();
         });
@@ -194,14 +227,20 @@ final class StateExecutor {
     private List<Runnable> runAll(List<Task<?>> batch) {
         var completions = new ArrayList<Runnable>(batch.size());
         for (var task : batch) {
-            begin(task);
             completions.add(run(task));
         }
+        watch.begin(); // until the node's thread has the results
         return completions;
     }
 
     private void finished(Task<?> task) {
-        if (task.holdsDelivery && --holdingTasks == 0) {
+        if (task.holdsDelivery) {
+            release();
+        }
+    }
+
+    private void release() {
+        if (--holdingTasks == 0) {
             hold.complete(new Outcome.Ok<>(true));
         }
     }

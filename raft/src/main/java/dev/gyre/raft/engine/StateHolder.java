@@ -1,6 +1,7 @@
 package dev.gyre.raft.engine;
 
 import dev.gyre.core.ErrorCode;
+import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
@@ -8,10 +9,12 @@ import dev.gyre.raft.RaftProblem;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,16 +22,15 @@ import org.jspecify.annotations.Nullable;
  * methods are the tasks of the {@link StateExecutor}, unless they say otherwise.
  */
 final class StateHolder {
-    /**
-     * A state that has been captured.
-     *
-     * @param logIndex the last entry that it includes
-     * @param mark the point for which encoding it reveals the size
-     */
-    record Captured(long logIndex, State.Capture capture, StateQuota.Mark mark) {}
 
     /** The content of a snapshot of a state in memory. */
     record Contents(Optional<Upload> upload, State.Replacement state) {}
+
+    /** A restore that was committed, and then refused because the state could not install it. */
+    record Refusal(long restore, Problem reason) {}
+
+    /** A codec that never returns from reading a backup must not prevent all further snapshots. */
+    private static final int COPY_TIMEOUT_SECONDS = 30;
 
     private final State state;
     private final StateQuota quota;
@@ -41,6 +43,7 @@ final class StateHolder {
     /** The index of the last commit that is known to be durable, or 0. */
     private long committedIndex;
 
+    private volatile ReentrantLock copying = new ReentrantLock();
     private volatile @Nullable Upload upload;
 
     /** The upload that the last commit refers to, whose file must stay until the next. */
@@ -51,6 +54,14 @@ final class StateHolder {
 
     /** Whether the state has been reset, and the entries that arrive are not yet the repeated ones. */
     private boolean isRewinding;
+    /** Why the state is unusable until it is rewound, if it is. */
+    private Optional<Problem> damage = Optional.empty();
+    /** The last failure, until the state has been stored again. */
+    private volatile Optional<StateFailure> failure = Optional.empty();
+
+    private long failedIndex;
+    /** The last restore that the group has refused. It only serves to answer a repeated request. */
+    private Optional<Refusal> lastRefusal = Optional.empty();
 
     /** @param scratch the folder for temporary files, without which they are kept on the heap */
     StateHolder(State state, StateQuota quota, Optional<Path> scratch) {
@@ -77,12 +88,44 @@ final class StateHolder {
         return lastRestore;
     }
 
+    Optional<Refusal> lastRefusal() {
+        return lastRefusal;
+    }
+
+    /** Returns the last failure, unless the state has been stored since. Any thread may call this. */
+    Optional<StateFailure> failure() {
+        return failure;
+    }
+
+    /** Runs work after whose failure the state is unusable, and returns whether it has succeeded. */
+    private boolean guard(String activity, Callable<?> work) {
+        var thrown = Attempt.of(work).failure();
+        thrown.ifPresent(cause -> fail(activity, cause));
+        return thrown.isEmpty();
+    }
+
+    /** @param activity completes the sentence "the replica cannot …" */
+    void fail(String activity, Throwable cause) {
+        var problem =
+                RaftProblem.MACHINE_FAILED.problem("the replica cannot " + activity + ": " + Attempt.describe(cause));
+        damage = Optional.of(problem);
+        failedIndex = logIndex;
+        failure = Optional.of(new StateFailure(
+                problem,
+                cause,
+                cause instanceof InvariantViolation,
+                failure.map(StateFailure::inARow).orElse(0) + 1));
+    }
+
     long logIndex() {
         return logIndex;
     }
 
     /** Returns why the state must be neither read nor stored for now, if that is so. */
     Optional<Problem> obstacle() {
+        if (damage.isPresent()) {
+            return damage;
+        }
         return isRewinding
                 ? Optional.of(RaftProblem.MACHINE_HALTED.problem("the state machine is being rolled back"))
                 : state.obstacle();
@@ -103,6 +146,9 @@ final class StateHolder {
         if (index <= logIndex || obstacle().isPresent()) {
             return false;
         }
+        if (failure.isPresent() && index > failedIndex && state instanceof State.InMemory) {
+            failure = Optional.empty(); // it has been rebuilt, and has no commit that could fail again
+        }
         logIndex = index;
         return true;
     }
@@ -113,8 +159,10 @@ final class StateHolder {
 
     /** Applies a step of a restore, in the same way at every replica. */
     Outcome<Control.Result> apply(long index, Control control) throws Exception {
-        if (control instanceof Control.Commit) {
-            commit(index - 1); // a crash in the middle of the restore must find this entry to be the next
+        if (control instanceof Control.Commit || control instanceof Control.Begin) {
+            // A crash in the middle of the restore must find this entry to be the next. A rehearsal needs a commit too,
+            // by which it tells the state in use from a new one.
+            commit(index - 1);
         }
         if (!advanceTo(index)) {
             return skipped();
@@ -131,7 +179,9 @@ final class StateHolder {
         switch (control) {
             case Control.Begin begun -> {}
             case Control.Part part -> current.append(part.offset(), part.bytes());
-            case Control.Commit commit -> restore(current, index);
+            case Control.Commit commit -> {
+                return restore(current, index);
+            }
             case Control.Abandon idle -> replaceUpload(current.received() == idle.received() ? null : current);
         }
         return new Outcome.Ok<>(new Control.Result(current.id(), current.received(), index));
@@ -145,12 +195,24 @@ final class StateHolder {
                                 + " already been applied"));
     }
 
-    /** If the backup cannot be read here although it was verified elsewhere, this throws and so stops the node. */
-    private void restore(Upload complete, long index) throws Exception {
-        install(complete.verify(state));
+    /** A backup that has been verified may still fail here, for example on a full disk. */
+    private Outcome<Control.Result> restore(Upload complete, long index) throws IOException {
+        var attempt = Attempt.of(() -> state.restoreAt(index, () -> install(exclusively(() -> complete.take(state)))));
+        attempt.failure().ifPresent(cause -> fail("restore the backup at index " + index, cause));
+        if (obstacle().isPresent()) {
+            return skipped();
+        }
         replaceUpload(null);
+        if (!commit(index)) {
+            return skipped();
+        }
+        var refusal = attempt.get().map(RaftProblem.BACKUP_UNREADABLE::problem);
+        if (refusal.isPresent()) {
+            lastRefusal = Optional.of(new Refusal(complete.id(), refusal.get()));
+            return Outcome.of(new RpcError(ErrorCode.PRECONDITION_FAILED, refusal.get()));
+        }
         lastRestore = Optional.of(new Control.Result(complete.id(), complete.size(), index));
-        commit(index);
+        return new Outcome.Ok<>(lastRestore.get());
     }
 
     private void replaceUpload(@Nullable Upload next) throws IOException {
@@ -161,9 +223,10 @@ final class StateHolder {
         }
     }
 
-    private void install(State.Replacement replacement) throws Exception {
+    private boolean install(State.Replacement replacement) throws Exception {
         replacement.install();
         quota.measured(replacement.sizeBytes());
+        return true;
     }
 
     // ---- storage
@@ -171,7 +234,7 @@ final class StateHolder {
     /** Continues from the last commit of a state on disk, and returns its log index, which is 0 if there is none. */
     long recover() throws IOException {
         logIndex = 0;
-        upload = null;
+        replaceUpload(null);
         if (state instanceof State.OnDisk disk) {
             var commit = disk.recover();
             if (commit.isPresent()) {
@@ -187,6 +250,9 @@ final class StateHolder {
 
     private void committed() {
         committedIndex = logIndex;
+        if (logIndex >= failedIndex) {
+            failure = Optional.empty();
+        }
         committedUpload =
                 upload().map(current -> Upload.FILE_PREFIX + current.id()).orElse("");
         quota.measure();
@@ -197,25 +263,30 @@ final class StateHolder {
      *
      * @param deliveredIndex an index up to which all entries have been applied
      */
-    boolean commit(long deliveredIndex) throws IOException {
+    boolean commit(long deliveredIndex) {
         if (obstacle().isPresent()) {
             return false;
         }
         logIndex = Math.max(logIndex, deliveredIndex);
         if (logIndex > committedIndex && state instanceof State.OnDisk disk) {
-            var current = upload;
-            boolean mayHaveOldUpload = committedIndex == 0 || !committedUpload.isEmpty();
-            disk.commit(new State.OnDisk.Commit(logIndex, current == null ? new byte[0] : current.attachment()));
-            committed();
-            if (mayHaveOldUpload) {
-                Folders.deleteAll(folder, Upload.FILE_PREFIX, committedUpload);
-            }
+            return guard("commit the state at index " + logIndex, () -> commit(disk));
+        }
+        return true;
+    }
+
+    private boolean commit(State.OnDisk disk) throws IOException {
+        var current = upload;
+        boolean mayHaveOldUpload = committedIndex == 0 || !committedUpload.isEmpty();
+        disk.commit(new State.OnDisk.Commit(logIndex, current == null ? new byte[0] : current.attachment()));
+        committed();
+        if (mayHaveOldUpload) {
+            Folders.deleteAll(folder, Upload.FILE_PREFIX, committedUpload);
         }
         return true;
     }
 
     /** Captures the state for a backup. */
-    Captured backup() throws IOException {
+    Passes.Source<State.Image> backup() {
         requireAvailable();
         if (logIndex == 0 && state instanceof State.OnDisk) { // it has no commit of which to take a checkpoint
             throw new RpcError(
@@ -223,70 +294,51 @@ final class StateHolder {
                     RaftProblem.GROUP_STARTING.problem("the group has not applied its first entry yet"));
         }
         commit(0);
-        return new Captured(logIndex, state.backup(), quota.mark());
+        requireAvailable();
+        return new Passes.Source<>(logIndex, quota.mark(), () -> exclusive(state.backup()), () -> {});
     }
 
     /** Captures the state and the upload for a snapshot. */
-    Captured snapshot(long deliveredIndex) throws IOException {
-        requireAvailable();
+    Passes.Source<State.Image> snapshot(long deliveredIndex, boolean areAllCurrent) throws IOException {
         commit(deliveredIndex);
-        var capture = state.snapshot(logIndex);
+        requireAvailable();
+        long index = logIndex;
         var current = upload;
-        if (current == null) {
-            return new Captured(logIndex, capture, quota.mark());
-        }
-        var prefix = current.image();
-        var both = new State.Capture(
-                capture.isCopy(),
-                () -> new Concatenation(prefix, offHeap(capture.encoding().call())));
-        return new Captured(logIndex, both, quota.mark());
+        State.Image prefix = current == null ? out -> {} : current.image();
+        Callable<State.Capture<State.Image>> both = () -> {
+            var capture = exclusive(state.snapshot(index, areAllCurrent));
+            return new State.Capture<>(
+                    capture.isCopy(),
+                    () -> new PrefixedImage(prefix, capture.pass().call()));
+        };
+        return new Passes.Source<>(index, quota.mark(), both, prefix);
     }
 
-    /** Moves the image of a state in memory to a file, because the restore in progress needs the heap. */
-    private State.Image offHeap(State.Image image) throws IOException {
-        if (state instanceof State.OnDisk || scratch.isEmpty()) {
-            return image;
-        }
-        var spool = Spool.temporary(scratch);
-        try (image;
-                var out = spool.append()) {
-            image.write(out);
-            return new Spooled(spool, image.sizeBytes());
-        }
+    private State.Capture<State.Image> exclusive(State.Capture<State.Image> capture) {
+        return new State.Capture<>(capture.isCopy(), () -> exclusively(capture.pass()));
     }
 
-    private record Spooled(Spool spool, OptionalLong sizeBytes) implements State.Image {
-        @Override
-        public void write(OutputStream out) throws IOException {
-            try (var in = spool.read(0)) {
-                in.transferTo(out);
-            }
+    /** Runs work that copies a state on the heap after any other such work, as there is room for one copy. For any thread. */
+    <T> T exclusively(Callable<T> work) throws Exception {
+        if (state instanceof State.OnDisk) {
+            return work.call();
         }
-
-        @Override
-        public void close() throws IOException {
-            spool.delete();
+        var lock = copying;
+        while (!lock.tryLock(COPY_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            lock = new ReentrantLock();
+            copying = lock;
+        }
+        try {
+            return work.call();
+        } finally {
+            lock.unlock();
         }
     }
 
-    private record Concatenation(State.Image upload, State.Image state) implements State.Image {
-        @Override
-        public void write(OutputStream out) throws IOException {
-            upload.write(out);
-            state.write(out);
-        }
-
-        @Override
-        public OptionalLong sizeBytes() {
-            return state.sizeBytes();
-        }
-
-        @Override
-        public void close() throws IOException {
-            try (upload) {
-                state.close();
-            }
-        }
+    /** Captures the state for its size, and perhaps its hash. */
+    Passes.Source<State.Survey> survey(boolean withHash) {
+        requireAvailable();
+        return new Passes.Source<>(logIndex, quota.mark(), () -> state.survey(withHash), () -> {});
     }
 
     /** Reads a snapshot of a state in memory. Any thread may call this. */
@@ -296,14 +348,27 @@ final class StateHolder {
     }
 
     /** Replaces a state in memory with a snapshot. */
-    void restore(Contents snapshot, long index) throws Exception {
-        install(snapshot.state());
-        replaceUpload(snapshot.upload().orElse(null));
-        logIndex = index;
+    void restore(Attempt<Contents> snapshot, long index) {
+        var thrown = Attempt.of(() -> {
+                    install(snapshot.get().state());
+                    replaceUpload(snapshot.get().upload().orElse(null));
+                    logIndex = index;
+                    return true;
+                })
+                .failure();
+        // The program does not fit the snapshot, which another attempt would not change.
+        thrown.ifPresent(cause ->
+                fail("restore the snapshot at index " + index, new InvariantViolation(Attempt.describe(cause), cause)));
     }
 
     /** Replaces a state on disk with a snapshot, and commits it. */
-    void restore(State.OnDisk disk, InputStream snapshot) throws IOException {
+    void restore(State.OnDisk disk, InputStream snapshot) {
+        if (damage.isEmpty()) { // otherwise the rollback has the snapshot delivered again
+            guard("restore a checkpoint of another member", () -> replace(disk, snapshot));
+        }
+    }
+
+    private boolean replace(State.OnDisk disk, InputStream snapshot) throws IOException {
         var in = new BufferedInputStream(snapshot);
         upload = Upload.in(in, folder, scratch).orElse(null);
         logIndex = disk.restore(in);
@@ -312,15 +377,24 @@ final class StateHolder {
         isRewinding = false;
         commit(logIndex);
         isRewinding = wasRewinding;
+        return true;
     }
 
-    /** Resets the state, skips all entries until {@link #resume}, and returns the last entry that the state includes. */
-    long rewind() throws IOException {
+    /**
+     * Resets the state, and skips all entries until {@link #resume}.
+     *
+     * @return the last entry that the state includes, unless it has failed
+     */
+    OptionalLong rewind() {
         isRewinding = true;
-        state.reset();
-        long index = recover();
-        quota.measure();
-        return index;
+        damage = Optional.empty();
+        boolean isReset = guard("roll back the state machine", () -> {
+            state.reset();
+            recover();
+            quota.measure();
+            return true;
+        });
+        return isReset ? OptionalLong.of(logIndex) : OptionalLong.empty();
     }
 
     void resume() {

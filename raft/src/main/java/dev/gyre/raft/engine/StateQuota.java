@@ -6,9 +6,11 @@ import dev.gyre.core.RpcError;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.replicated.Growth;
 import dev.gyre.raft.replicated.ReplicaFlags;
+import dev.gyre.raft.shared.StateBudget;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
 
@@ -18,7 +20,9 @@ import java.util.function.LongSupplier;
  * <p>The quota is checked before a request is proposed, and never when it is applied. Replicas with different quotas, or
  * with none, therefore cannot diverge. In exchange the quota is soft: requests that are already in the log are applied.
  *
- * <p>Measuring the state takes time in proportion to its size. It is measured again only when enough commands have been
+ * <p>It also refuses while the group's share of the node's {@link StateBudget} is full.
+ *
+ * <p>Measuring a state that does not track its size takes a pass. It is measured again only when enough commands have been
  * applied to fill the remaining room, so a state that is far below its quota is hardly ever measured. A command can add
  * more to the heap than its own bytes, so the commands are expected to enlarge the state as much as their predecessors did.
  *
@@ -29,7 +33,7 @@ public final class StateQuota {
     /** Near the quota, measurements are this share of the quota apart. It is also how far the quota can be exceeded. */
     private static final int MIN_INTERVAL_SHARE = 8;
 
-    /** The estimated heap that a command adds beyond its own bytes: {@link StateSize} for one key and one value. */
+    /** The estimated heap that a command adds beyond its own bytes: the objects of one key and one value. */
     private static final int COMMAND_OVERHEAD_BYTES = 112;
 
     /** A byte of text takes two on the heap if its string has a character outside Latin-1. */
@@ -45,10 +49,13 @@ public final class StateQuota {
     private static final int TIME_SHARE = 10;
 
     /** A state of this size is measured within a few milliseconds. */
-    private static final long SMALL_BYTES = 1 << 20;
+    static final long SMALL_BYTES = 1 << 20;
+
+    /** The least growth that is worth a measurement for the budget of the node. */
+    private static final long MIN_INTERVAL_BYTES = 16 << 10;
 
     /** A point in the history of the state. */
-    record Mark(long measurements, long appliedBytes) {}
+    record Mark(long measurements, long appliedBytes, long timeNanos) {}
 
     private final long limitBytes;
     private final Callable<Long> meter;
@@ -57,7 +64,12 @@ public final class StateQuota {
     /** For types of {@link Growth#UNKNOWN} requests, whether one made the state larger while it exceeded the quota. */
     private final Map<Class<?>, Boolean> hasGrown = new LinkedHashMap<>();
 
+    private Optional<State> state = Optional.empty();
+    private Optional<StateBudget.Share> share = Optional.empty();
     private volatile long sizeBytes;
+    private volatile long timerBytes;
+    private volatile long sessionBytes;
+    private boolean isTracked;
     private long measurements;
 
     /** The bytes of the commands that were applied since the last measurement; 0 if {@link #sizeBytes} is exact. */
@@ -66,7 +78,11 @@ public final class StateQuota {
     /** The bytes that each byte of a command is expected to add to the state. */
     private long growthPerByte = INITIAL_GROWTH_PER_BYTE;
 
-    private long restUntilNanos;
+    /** The bytes that each byte of a command has added between the last two measurements. */
+    private double observedGrowth;
+
+    private long trialBytes;
+    private long restNanos;
     private long lastMeasuringNanos;
 
     /** Why the last measurement has failed. */
@@ -82,7 +98,12 @@ public final class StateQuota {
         this.limitBytes = limitBytes;
         this.meter = meter;
         this.clockNanos = clockNanos;
-        this.restUntilNanos = clockNanos.getAsLong();
+    }
+
+    /** Connects this quota, before any other use, to its state and to its share of the node's budget if it has one. */
+    void attach(State measured, Optional<StateBudget.Share> ofNode) {
+        state = Optional.of(measured);
+        share = ofNode;
     }
 
     Optional<Long> limitBytes() {
@@ -94,8 +115,27 @@ public final class StateQuota {
         return bytes - limitBytes <= limitBytes / 2;
     }
 
+    /** Returns whether the node's budget has room for a state of this size, in place of the current one. */
+    boolean fitsNode(long bytes) {
+        return isOnDisk()
+                || bytes <= sizeBytes
+                || share.isEmpty()
+                || share.get().fits(bytes);
+    }
+
+    /** Returns whether the state must not grow, because of its own size or of the node's budget. */
     public boolean isExceeded() {
-        return sizeBytes > limitBytes;
+        return lastSizeBytes() > limitBytes || (share.isPresent() && share.get().isFull());
+    }
+
+    /** Returns whether a pass over the state takes long enough to be noticed. */
+    boolean isLarge() {
+        return sizeBytes >= SMALL_BYTES;
+    }
+
+    /** Returns whether applying an entry may take a long pass, for a {@linkplain #beginTrial trial}. */
+    boolean mayScan() {
+        return !isTracked && isLarge() && isExceeded() && !isOnDisk();
     }
 
     /**
@@ -108,7 +148,7 @@ public final class StateQuota {
             return;
         }
         if (appliedBytes > 0) {
-            if (isResting()) {
+            if (mayScan()) {
                 throw new RpcError(
                         ErrorCode.TEMPORARILY_UNAVAILABLE,
                         RaftProblem.STATE_QUOTA_EXCEEDED.problem(
@@ -132,14 +172,15 @@ public final class StateQuota {
         if (appliedBytes > 0) {
             measure();
         }
+        recount();
+        trialBytes = lastSizeBytes();
         return isExceeded();
     }
 
     public void endTrial(Object request) {
-        long before = sizeBytes;
         measure();
         if (isExceeded()) {
-            hasGrown.put(request.getClass(), sizeBytes > before);
+            hasGrown.put(request.getClass(), lastSizeBytes() > trialBytes);
         }
     }
 
@@ -150,27 +191,54 @@ public final class StateQuota {
 
     /** Returns whether the commands since the last measurement may have filled the remaining room. */
     boolean isMeasurementDue() {
-        return appliedBytes > Math.max(limitBytes - sizeBytes, limitBytes / MIN_INTERVAL_SHARE) / growthPerByte;
+        long roomBytes = Math.max(limitBytes - lastSizeBytes(), limitBytes / MIN_INTERVAL_SHARE);
+        if (share.isPresent()) {
+            long leastBytes = Math.max(sizeBytes / MIN_INTERVAL_SHARE, MIN_INTERVAL_BYTES);
+            roomBytes = Math.min(roomBytes, Math.max(share.get().roomBytes(), leastBytes));
+        }
+        return appliedBytes > roomBytes / growthPerByte;
     }
 
-    /** Measures the state, if that is still due. */
-    void measureIfDue() {
-        if (isMeasurementDue()) {
-            long before = sizeBytes;
-            long commandBytes = appliedBytes;
-            measure();
-            long observed = Math.ceilDiv(sizeBytes - before, commandBytes);
-            growthPerByte = Math.max(observed, Math.max(growthPerByte / GROWTH_DECAY, MIN_GROWTH_PER_BYTE));
-            if (sizeBytes > before) {
-                // A type that did not grow the state in its trial may have done so since.
-                hasGrown.values().removeIf(grew -> !grew);
-            }
+    /** Returns whether the state, at its recent rate of growth, has overrun the quota unnoticed. */
+    boolean isMeasurementOverdue() {
+        return !isExceeded()
+                && (long) ((double) appliedBytes * observedGrowth) - limitBytes / MIN_INTERVAL_SHARE
+                        > limitBytes - lastSizeBytes();
+    }
+
+    /** Returns whether the size is out of date, and is either cheap to learn or keeps requests from being admitted. */
+    boolean isRefreshWanted() {
+        return appliedBytes > 0 && (isTracked || !isLarge() || isExceeded());
+    }
+
+    /** Returns how long to wait before a refresh. */
+    long restNanos() {
+        return restNanos;
+    }
+
+    /** Takes the size from a state that tracks it, and returns whether it does. */
+    boolean track() {
+        // A failure is left to the pass, which reports it.
+        var size = Attempt.of(() -> state.map(State::trackedSize).orElse(OptionalLong.empty()));
+        isTracked = size.failure().isEmpty() && size.get().isPresent();
+        if (isTracked) {
+            measuredAt(mark(), size.get().getAsLong());
+        }
+        return isTracked;
+    }
+
+    /** Reads the sizes of the timers and the sessions. */
+    void recount() {
+        if (state.isPresent()) {
+            timerBytes = state.get().timerBytes();
+            sessionBytes = state.get().sessionBytes();
         }
     }
 
     /** Records the size of the current state, which the caller has had to encode or decode anyway. */
     void measured(long bytes) {
         sizeBytes = bytes;
+        recount();
         defect = Optional.empty();
         measurements++;
         appliedBytes = 0;
@@ -181,30 +249,46 @@ public final class StateQuota {
 
     /** Returns the current point, for {@link #measuredAt}. */
     Mark mark() {
-        return new Mark(measurements, appliedBytes);
+        return new Mark(measurements, appliedBytes, clockNanos.getAsLong());
     }
 
     /** Records the size that the state had at {@code mark}, unless it has been measured or replaced since. */
     void measuredAt(Mark mark, long bytes) {
-        if (mark.measurements() == measurements) {
-            long appliedSince = appliedBytes - mark.appliedBytes();
-            measured(bytes);
-            appliedBytes = appliedSince;
+        if (mark.measurements() != measurements) {
+            return;
         }
+        if (mark.appliedBytes() > 0) {
+            observedGrowth = (double) (bytes - sizeBytes) / (double) mark.appliedBytes();
+        }
+        // A short interval may raise the expectation, but only a full one lowers it.
+        long least = isMeasurementDue() ? Math.max(growthPerByte / GROWTH_DECAY, MIN_GROWTH_PER_BYTE) : growthPerByte;
+        growthPerByte = Math.max((long) Math.ceil(observedGrowth), least);
+        if (bytes > sizeBytes) {
+            // A type that did not grow the state in its trial may have done so since.
+            hasGrown.values().removeIf(grew -> !grew);
+        }
+        long appliedSince = appliedBytes - mark.appliedBytes();
+        measured(bytes);
+        appliedBytes = appliedSince;
+
+        // One long measurement may be due to a pause of the process, which the rest must not multiply.
+        long measuringNanos = clockNanos.getAsLong() - mark.timeNanos();
+        restNanos = (TIME_SHARE - 1) * Math.min(measuringNanos, lastMeasuringNanos);
+        lastMeasuringNanos = measuringNanos;
     }
 
-    /** Returns the size of the state for an operator. It is measured first if that is cheap, or if it may be far off. */
-    long sizeBytes() {
-        boolean isWorthIt = isExceeded() || sizeBytes < SMALL_BYTES || appliedBytes > sizeBytes / 4;
-        if (appliedBytes > 0 && isWorthIt && !isResting()) {
-            measure();
-        }
-        return sizeBytes;
-    }
-
-    /** Returns the size of the state when it was last measured. */
+    /** Returns the size of the state when it was last measured, and of its timers. */
     long lastSizeBytes() {
-        return sizeBytes;
+        return sizeBytes + timerBytes;
+    }
+
+    /** Returns the size that counts in the node's budget. */
+    long heapBytes() {
+        return (isOnDisk() ? 0 : sizeBytes) + timerBytes + sessionBytes;
+    }
+
+    private boolean isOnDisk() {
+        return state.orElse(null) instanceof State.OnDisk;
     }
 
     /** Returns what needs an operator's attention. */
@@ -213,29 +297,29 @@ public final class StateQuota {
     }
 
     private Problem explanation() {
+        if (lastSizeBytes() <= limitBytes) {
+            return RaftProblem.NODE_MEMORY_FULL.problem(
+                    "the states, sessions and timers of this node's groups fill their share of the heap, and this group takes "
+                            + heapBytes() + " bytes, so requests that add to it are refused."
+                            + " Delete data or groups, or restart the nodes with a larger heap");
+        }
         return RaftProblem.STATE_QUOTA_EXCEEDED.problem(
-                "the state takes " + sizeBytes + " bytes, which exceeds the quota of " + limitBytes
+                "the state takes " + lastSizeBytes() + " bytes, which exceeds the quota of " + limitBytes
                         + " bytes, so requests that add to it are refused. Delete data, or restart the nodes with a larger "
                         + ReplicaFlags.STATE_QUOTA + " and heap");
     }
 
-    private boolean isResting() {
-        return sizeBytes >= SMALL_BYTES && clockNanos.getAsLong() - restUntilNanos < 0;
-    }
-
     /** Measures the state. A failure must not stop the node, and the next snapshot reports the same defect. */
     void measure() {
-        long startNanos = clockNanos.getAsLong();
         var result = Attempt.of(meter);
-        measured(result.failure().isPresent() ? 0 : result.get());
-        defect = result.failure()
-                .map(failure -> RaftProblem.STATE_NOT_MEASURABLE.problem(
-                        "the state cannot be measured, so its quota is not enforced: " + Attempt.describe(failure)));
+        result.failure()
+                .ifPresentOrElse(failure -> notMeasurable(Attempt.describe(failure)), () -> measured(result.get()));
+    }
 
-        long endNanos = clockNanos.getAsLong();
-        long measuringNanos = endNanos - startNanos;
-        // One long measurement may be due to a pause of the process, which the rest must not multiply.
-        restUntilNanos = endNanos + (TIME_SHARE - 1) * Math.min(measuringNanos, lastMeasuringNanos);
-        lastMeasuringNanos = measuringNanos;
+    /** Records that a measurement has failed. The last size is kept, unless it would block the command that repairs this. */
+    void notMeasurable(String reason) {
+        measured(isExceeded() ? 0 : sizeBytes);
+        defect = Optional.of(RaftProblem.STATE_NOT_MEASURABLE.problem(
+                "the state cannot be measured, so its quota is not enforced: " + reason));
     }
 }

@@ -109,9 +109,16 @@ final class Upload {
             if (!HexFormat.of().formatHex(digest.digest()).equals(sha256)) {
                 throw new IllegalArgumentException("the uploaded bytes do not have the announced SHA-256 digest");
             }
-            result = Images.exclusively(state, () -> state.readBackup(() -> spool.read(0)));
+            result = state.readBackup(() -> spool.read(0));
             verified = new SoftReference<>(result);
         }
+        return result;
+    }
+
+    /** Returns the result of {@link #verify} for its installation, after which it must not be used again. */
+    State.Replacement take(State state) throws Exception {
+        var result = verify(state);
+        verified = new SoftReference<>(null);
         return result;
     }
 

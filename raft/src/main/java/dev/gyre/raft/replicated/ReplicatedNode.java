@@ -21,12 +21,13 @@ import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.adapter.CommandCodec;
 import dev.gyre.raft.adapter.ControlCodec;
-import dev.gyre.raft.adapter.JsonState;
+import dev.gyre.raft.adapter.RecordState;
 import dev.gyre.raft.admin.AdministeredGroup;
 import dev.gyre.raft.admin.NodeAdmin;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.core.RaftSettings;
+import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.Control;
 import dev.gyre.raft.engine.Engine;
 import dev.gyre.raft.engine.StateQuota;
@@ -84,11 +85,10 @@ import java.util.function.UnaryOperator;
  *   <li>{@link ErrorCode#MALFORMED_REQUEST} if the write is larger than a log entry may be, by default 1 MiB.
  * </ul>
  *
- * <p><b>Snapshots.</b> The node stores the state as JSON when the log has grown, and restores it after a restart. If
+ * <p><b>Snapshots.</b> The node stores the state when the log has grown, and restores it after a restart. If
  * the state could not be restored exactly, the node logs an error, keeps its log and continues to serve. The state is
  * encoded and decoded on a background thread. Meanwhile the node keeps its leadership, votes and replicates. It
- * applies writes and answers reads during the encoding only if the state implements
- * {@link StateMachine#copyForSnapshot}.
+ * also applies writes and answers reads if the state can be frozen; see {@link StateMachine#copyForSnapshot}.
  *
  * <p><b>Access control.</b> A request without a {@link dev.gyre.core.Requires} annotation requires the read role if it
  * is a read, and otherwise the write role.
@@ -104,7 +104,7 @@ import java.util.function.UnaryOperator;
 public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, RaftEvent<Command<M>>> {
     private final String group;
     private final ControlCodec<M> codec;
-    private final JsonState<M, S> state;
+    private final RecordState<M, S> state;
     private final StateQuota quota;
     private final RaftService<Command<M>> raft;
     private final AdministeredGroup admin;
@@ -163,7 +163,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
         var options = withCodec(flags.isJoining() ? chosen.members(Membership.NONE) : chosen, codec);
         // A group in memory may start again from index 1, so its states cannot be compared by index.
         hooks = options.durability().isDurable() ? SimulationHooks.of(node) : SimulationHooks.NONE;
-        state = new JsonState<>(messages, states, first);
+        state = new RecordState<>(messages, states, first);
         quota = new StateQuota(flags.quotaBytes(node.memoryBytes()), state::measure, node::nowNanos);
         node.requireRoles(request -> state.machine().isRead(request) ? Role.READ : Role.WRITE);
         raft = RaftService.embed(node, options, Function.identity());
@@ -295,7 +295,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
             return;
         }
         long bytes = codec.takeAppliedBytes();
-        engine.apply(index, () -> serve(command.request(), bytes), result -> {
+        engine.apply(index, () -> false, () -> serve(command.request(), bytes), result -> {
             hooks.applied(group, index, state.machine());
             if (here) {
                 switch (result.orElseGet(Engine::skipped)) {
@@ -309,7 +309,7 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
 
     private Outcome<M> serve(M request, long bytes) {
         var machine = state.machine();
-        boolean isTrial = quota.isExceeded() && quota.beginTrial(request, machine.growthOf(request));
+        boolean isTrial = quota.isExceeded() && quota.beginTrial(request, growthForTrial(request));
         try {
             return new Outcome.Ok<>(machine.serve(request));
         } catch (RpcError refusal) {
@@ -321,5 +321,11 @@ public class ReplicatedNode<M, S extends StateMachine<M>> implements Service<M, 
                 quota.applied(1, bytes);
             }
         }
+    }
+
+    /** Only members above their quota ask, so a failure must have no effect on the request. Admission reports it. */
+    private Growth growthForTrial(M request) {
+        var growth = Attempt.of(() -> state.machine().growthOf(request));
+        return growth.failure().isPresent() ? Growth.POSSIBLE : growth.get();
     }
 }

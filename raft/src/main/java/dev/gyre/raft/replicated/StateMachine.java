@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * The state that a {@link ReplicatedNode} replicates, together with the logic that serves requests. Implement it with a
- * record. The components of the record, as JSON, are the snapshot. They may be mutable collections;
+ * record. The components of the record are the snapshot. They may be mutable collections;
  * {@code docs/reference/state.md} lists the supported types.
  *
  * <pre>{@code
@@ -21,9 +21,8 @@ import java.util.Optional;
  * }
  * }</pre>
  *
- * <p>The methods of this interface are called on the node's thread, and must not block. For a snapshot or a backup,
- * another thread encodes the state while the node calls only {@link #isRead}, or it encodes the result of
- * {@link #copyForSnapshot}. The state needs no synchronization.
+ * <p>The methods of this interface usually run on the node's thread, and must not block. Calls never overlap, except for
+ * those of {@link #isRead}, so the state needs no synchronization.
  *
  * @param <M> the sealed interface of the requests and replies
  */
@@ -61,8 +60,9 @@ public interface StateMachine<M> {
 
     /**
      * Returns a copy of this state for a snapshot or a backup, so that the node can serve requests while another thread
-     * encodes the copy. The default implementation returns nothing, and requests then wait until the state is encoded.
-     * Copying collections is usually many times faster than encoding them.
+     * encodes the copy. By default the node freezes the state itself, which works if its collections hold immutable values,
+     * and takes constant time for a {@link dev.gyre.core.collect.FreezableMap}. Otherwise requests wait until the state is
+     * encoded, and the leader takes the snapshot of a large state from a follower.
      *
      * <pre>{@code
      * public Optional<KvStore> copyForSnapshot() {
@@ -72,9 +72,6 @@ public interface StateMachine<M> {
      *
      * <p>The copy may share immutable objects with this state, but nothing that {@link #serve} can change. Otherwise a
      * snapshot may include later writes, which a restart then applies twice. The simulator reports this mistake.
-     *
-     * <p>While a backup is being restored, the node encodes the state itself.
-     *
      * @return an equal state of the same type, or nothing
      */
     default Optional<? extends StateMachine<M>> copyForSnapshot() {

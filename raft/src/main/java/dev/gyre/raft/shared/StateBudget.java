@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.function.LongConsumer;
 
 /**
- * The memory budget for the states, sessions, timers and events of all groups of a node. It is used on the node's thread.
+ * The memory budget for the states, sessions, timers and events of all groups of a node. Only the node's thread
+ * changes it.
  *
  * <p>Only commands can shrink states, sessions and timers. When these reach three eighths of the node's memory, the
  * groups that use more than an equal part may not grow, so that one tenant does not block the others. At half of the
@@ -19,13 +20,13 @@ public final class StateBudget {
     private final long eventBytes;
     private final LinkedHashSet<Share> publishers = new LinkedHashSet<>();
     private long eventAllowanceBytes;
-    private long bytes;
-    private int shares;
+    private volatile long bytes;
+    private volatile int shares;
 
     /** The part of the budget that one group uses. */
     public final class Share {
         private LongConsumer limitEvents = allowance -> {};
-        private long usedBytes;
+        private volatile long usedBytes;
         private boolean isReleased;
 
         private Share() {}
@@ -33,7 +34,7 @@ public final class StateBudget {
         /** Records the memory of the group's state, sessions and timers. */
         public void update(long groupBytes) {
             if (!isReleased) {
-                bytes += groupBytes - usedBytes;
+                bytes = Math.addExact(bytes, groupBytes - usedBytes);
                 usedBytes = groupBytes;
             }
         }
@@ -41,6 +42,11 @@ public final class StateBudget {
         /** Returns whether the group must not grow. */
         public boolean isFull() {
             return bytes > hardBytes || (bytes > softBytes && usedBytes * shares > softBytes);
+        }
+
+        /** Returns whether the group could be replaced by one of the given size. */
+        public boolean fits(long groupBytes) {
+            return groupBytes <= hardBytes - (bytes - usedBytes);
         }
 
         /** Returns by how much each group can grow before the node begins to refuse. */
@@ -63,7 +69,7 @@ public final class StateBudget {
             if (!isReleased) {
                 update(0);
                 isReleased = true;
-                shares--;
+                shares = Math.decrementExact(shares);
                 publishers.remove(this);
                 divideEvents();
             }
@@ -79,7 +85,7 @@ public final class StateBudget {
 
     /** Registers a group. */
     public Share share() {
-        shares++;
+        shares = Math.incrementExact(shares);
         return new Share();
     }
 

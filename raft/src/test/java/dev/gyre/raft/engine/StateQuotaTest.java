@@ -6,14 +6,22 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Problem;
 import dev.gyre.raft.replicated.Growth;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class StateQuotaTest {
+    private static void measureIfDue(StateQuota quota, LongSupplier size) {
+        if (quota.isMeasurementDue()) {
+            quota.measuredAt(quota.mark(), size.getAsLong());
+        }
+    }
+
     @Test
     void quotaCountsTheWritesThatFollowedTheCopy() {
         var quota = new StateQuota(10_000, () -> 20_000L, () -> 0);
@@ -23,7 +31,7 @@ class StateQuotaTest {
         assertThat(quota.lastSizeBytes()).isEqualTo(5_000);
 
         quota.applied(1, 1_000);
-        quota.measureIfDue();
+        measureIfDue(quota, () -> 20_000);
 
         assertThat(quota.isExceeded()).isTrue();
     }
@@ -38,7 +46,7 @@ class StateQuotaTest {
         while (!quota.isExceeded()) {
             size.addAndGet(10_000L * growthPerByte);
             quota.applied(1, 10_000);
-            quota.measureIfDue();
+            measureIfDue(quota, size::get);
         }
 
         assertThat(size.get()).isBetween(80_000_000L, 90_000_000L + 10_000L * growthPerByte);
@@ -47,11 +55,11 @@ class StateQuotaTest {
     @Test
     void stateThatDoesNotGrowIsSeldomMeasured() {
         var measurements = new AtomicInteger();
-        var quota = new StateQuota(80_000_000, () -> 1_000L + measurements.incrementAndGet(), () -> 0);
+        var quota = new StateQuota(80_000_000, () -> 0L, () -> 0);
 
         for (int i = 0; i < 10_000; i++) {
             quota.applied(1, 10_000);
-            quota.measureIfDue();
+            measureIfDue(quota, () -> 1_000L + measurements.incrementAndGet());
         }
 
         assertThat(measurements).hasValue(6);
@@ -61,26 +69,26 @@ class StateQuotaTest {
     @ValueSource(longs = {0, 60_000})
     void pauseDuringAMeasurementDoesNotDelayTheNextOne(long pauseMillis) {
         var nowMillis = new AtomicLong();
-        var measuringMillis = new AtomicLong(100);
-        var size = new AtomicLong(90_000_000);
-        var quota = new StateQuota(
-                80_000_000,
-                () -> {
-                    nowMillis.addAndGet(measuringMillis.get());
-                    return size.get();
-                },
-                () -> TimeUnit.MILLISECONDS.toNanos(nowMillis.get()));
-        quota.measure();
-        measuringMillis.addAndGet(pauseMillis);
-        quota.measure();
-        size.set(70_000_000);
+        var quota = new StateQuota(80_000_000, () -> 0L, () -> TimeUnit.MILLISECONDS.toNanos(nowMillis.get()));
+        for (long millis : List.of(100L, 100 + pauseMillis)) {
+            var mark = quota.mark();
+            nowMillis.addAndGet(millis);
+            quota.measuredAt(mark, 90_000_000);
+        }
+        assertThat(quota.restNanos()).isEqualTo(TimeUnit.MILLISECONDS.toNanos(900));
+    }
+
+    @Test
+    void admissionLeavesTheMeasurementOfALargeStateToAPass() {
+        var quota = new StateQuota(80_000_000, () -> 0L, () -> 0);
+        quota.measured(90_000_000);
         quota.applied(1, 10);
 
-        nowMillis.addAndGet(899);
         assertThatThrownBy(() -> quota.admit("put", Growth.POSSIBLE))
                 .hasFieldOrPropertyWithValue("code", ErrorCode.TEMPORARILY_UNAVAILABLE);
+        assertThat(quota.isRefreshWanted()).isTrue();
 
-        nowMillis.incrementAndGet();
+        quota.measuredAt(quota.mark(), 70_000_000);
         quota.admit("put", Growth.POSSIBLE);
         assertThat(quota.isExceeded()).isFalse();
     }

@@ -1,9 +1,11 @@
 package dev.gyre.replica.node;
 
+import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.SimulationHooks;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.Promises;
+import dev.gyre.raft.engine.Control;
 import dev.gyre.raft.engine.Engine;
 import dev.gyre.raft.engine.StateQuota;
 import dev.gyre.replica.state.Entry;
@@ -24,6 +26,8 @@ final class Applier {
     private final SimulationHooks hooks;
     private final String name;
     private final List<Runnable> listeners = new ArrayList<>();
+    private Runnable onRestore = () -> {};
+    private boolean hasEvents;
     private Summary summary;
 
     /** The answer to the entry that was delivered last. */
@@ -57,6 +61,11 @@ final class Applier {
         listeners.add(listener);
     }
 
+    /** Registers the action that runs when a backup has replaced the state. */
+    void onRestore(Runnable action) {
+        onRestore = action;
+    }
+
     /** Proposes an entry, and returns a promise of the answer that applying it yields. */
     Promise<Wire> propose(Entry entry) {
         // Raft completes its promise directly after it has delivered the entry.
@@ -70,11 +79,14 @@ final class Applier {
         if (entry.operation() instanceof Entry.Restore(var control)) {
             engine.applyControl(index, control, () -> machine.stamp(entry), result -> {
                 refresh();
+                if (control instanceof Control.Commit && result instanceof Outcome.Ok) {
+                    onRestore.run();
+                }
                 answer.complete(result.map(Wire.StepOk::new));
             });
             return;
         }
-        engine.apply(index, () -> machine.apply(index, term, entry, quota), result -> {
+        engine.apply(index, () -> machine.isLong(entry), () -> machine.apply(index, term, entry, quota), result -> {
             if (result.isEmpty()) {
                 answer.complete(Engine.skipped());
                 return;
@@ -98,6 +110,20 @@ final class Applier {
 
     private void changed(Summary latest) {
         summary = latest;
+        if (!hasEvents && latest.eventBytes() > 0) {
+            hasEvents = true;
+            engine.budgetEvents(this::limitEvents);
+        }
         listeners.forEach(Runnable::run);
+    }
+
+    private void limitEvents(long heapBytes) {
+        engine.update(
+                "discard events",
+                () -> {
+                    machine.limitEvents(heapBytes);
+                    return true;
+                },
+                done -> {});
     }
 }

@@ -1,12 +1,13 @@
 package dev.gyre.replica.node;
 
 import dev.gyre.core.NodeContext;
+import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.SimulationHooks;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Membership;
-import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.Engine;
+import dev.gyre.raft.engine.State;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.state.Entry;
 import dev.gyre.replica.state.MachineStorage;
@@ -40,14 +41,14 @@ final class HashComparison {
 
     private final NodeContext<?, Runnable> node;
     private final Members members;
-    private final MachineStorage<?, ?, ?> storage;
+
     private final Engine engine;
     private final String name;
     private final int version;
     private final SimulationHooks hooks;
     private final Duration configuredInterval;
     private final DoubleConsumer gauge;
-    private final NavigableMap<Long, Long> own = new TreeMap<>();
+    private final NavigableMap<Long, ReplicaProtocol.StateHash> own = new TreeMap<>();
 
     /** For each member, its latest hash that is for an index which this member has not reached. */
     private final SortedMap<String, ReplicaProtocol.StateHash> early = new TreeMap<>();
@@ -70,7 +71,7 @@ final class HashComparison {
             Meters meters) {
         this.node = node;
         this.members = members;
-        this.storage = storage;
+
         this.engine = engine;
         this.version = version;
         this.configuredInterval = configuredInterval;
@@ -89,24 +90,27 @@ final class HashComparison {
     /** Hashes the state after the entry at {@code index}, which has just been passed to the engine. */
     void compute(long index) {
         long startNanos = node.nowNanos();
-        engine.scan("hash the state", index, storage::hash, hash -> {
-            lastDuration = Duration.ofNanos(node.nowNanos() - startNanos);
-            failure = hash.failure()
-                    .map(cause -> RaftProblem.STATE_NOT_HASHABLE.problem(
-                            "the state cannot be hashed, so it is not compared: " + Attempt.describe(cause)));
-            if (failure.isEmpty()) {
-                hash.get().ifPresent(value -> computed(index, value));
+        engine.hash(index).whenDone(outcome -> {
+            if (outcome instanceof Outcome.Failed<Optional<State.Hash>>(var error)) {
+                failure = Optional.of(error.problem());
+            } else if (outcome.orThrow().isPresent()) {
+                lastDuration = Duration.ofNanos(node.nowNanos() - startNanos);
+                failure = Optional.empty();
+                computed(index, outcome.orThrow().get());
             }
         });
     }
 
-    private void computed(long index, long hash) {
-        hooks.applied(name, index, hash);
-        own.put(index, hash);
+    private void computed(long index, State.Hash hash) {
+        // A member ignores the hashes of other versions, which keeps those of different methods apart too.
+        int kind = hash.method() == State.Hash.FIRST_METHOD ? version : -version;
+        var report = new ReplicaProtocol.StateHash(index, kind, hash.value());
+        hooks.applied(name, index, hash.value());
+        own.put(index, report);
         if (own.size() > RETAINED_HASHES) {
             own.pollFirstEntry();
         }
-        members.others().forEach(member -> members.send(member, new ReplicaProtocol.StateHash(index, version, hash)));
+        members.others().forEach(member -> members.send(member, report));
         var waiting = new TreeMap<>(early);
         early.clear();
         waiting.forEach(this::receive);
@@ -114,7 +118,7 @@ final class HashComparison {
 
     /** Compares another member's hash with this member's, now or when it has been computed. */
     void receive(String member, ReplicaProtocol.StateHash theirs) {
-        if (theirs.version() != version) {
+        if (Math.abs(theirs.version()) != version) {
             return;
         }
         var hash = own.get(theirs.index());
@@ -122,7 +126,9 @@ final class HashComparison {
             if (own.isEmpty() || own.lastKey() < theirs.index()) {
                 early.put(member, theirs);
             }
-        } else if (hash != theirs.hash()) {
+        } else if (hash.version() != theirs.version()) {
+            return;
+        } else if (hash.hash() != theirs.hash()) {
             if (diverged.putIfAbsent(member, theirs.index()) == null) {
                 log.error("{}: {}", node.nodeId(), describe(member, theirs.index()));
             }

@@ -7,19 +7,27 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.config.Setting;
+import dev.gyre.core.config.SettingValues;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.engine.Engine;
+import dev.gyre.raft.engine.StateFailure;
 import dev.gyre.replica.state.Entry;
 import dev.gyre.replica.state.Failure;
 import dev.gyre.replica.state.ReplicatedMachine;
+import dev.gyre.replica.wire.Call;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,19 +38,37 @@ import org.slf4j.LoggerFactory;
  * how they have fared.
  *
  * <ul>
- *   <li>If one of them is past the call, the fault is this member's own, and it stops.
+ *   <li>If one of them is past the call, the fault is this member's own, and it stops. A further group stops without
+ *       its node.
  *   <li>If a majority has halted at the same call, the leader can commit an {@link Entry.Refuse}. It does so by itself
  *       if no client can have had a reply to the entry. Otherwise the call has probably succeeded once, under another
  *       program, and only an operator may decide to undo it.
  * </ul>
  *
  * <p>The decision follows the entry in the log. Each member that learns of it rolls its state back to the last snapshot or
- * commit, and applies the log again without the call. It then stores its state, so that this is not repeated.
+ * commit, and applies the log again without the call. It then stores its state, so that this is not repeated. On the way it
+ * also stores the state before the refused call, so that the next bad command of a burst does not repeat the log again.
+ *
+ * <p>A machine that cannot be committed or opened needs no decision. Its member rolls back until that works, and stops only
+ * if the group can do without it.
  */
 final class Recovery {
     private static final Logger log = LoggerFactory.getLogger(Recovery.class);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+    /** The followers halt within a round trip after the leader, so the first questions follow each other quickly. */
+    private static final Duration FIRST_RETRY_DELAY = Duration.ofMillis(5);
+
+    private static final Duration MAX_REOPEN_DELAY = Duration.ofSeconds(5);
+
+    /** A member that cannot store its state keeps the whole log in memory, which its node's other groups need. */
+    private static final int MAX_FAILURES_IN_A_ROW = 5;
+
+    /** Storing this much of a state costs about as much as repeating one command. */
+    private static final int STATE_BYTES_PER_COMMAND = 1 << 10;
+
+    private static final Pattern HALT_AT = Pattern.compile("(.+):([0-9]{1,18})[.]([0-9]{1,9})");
 
     private final NodeContext<?, Runnable> node;
     private final RaftService<Entry> raft;
@@ -53,6 +79,7 @@ final class Recovery {
     private final Leadership leadership;
     private final String group;
     private final String groupFlag;
+    private final boolean isMain;
     private final boolean rollsBack;
     private final LongConsumer rollbackCounter;
 
@@ -65,6 +92,23 @@ final class Recovery {
     private Optional<Failure> failure = Optional.empty();
     private boolean isRollingBack;
 
+    /** The last entry of which a member has reported that no client has a reply. */
+    private long vouchedIndex;
+    /** The last entry with which a leadership has begun. */
+    private long leadIndex;
+    /** The entry of the first call since {@link #leadIndex} that the group has refused by itself, or 0. */
+    private long burstIndex;
+
+    /** The entry before which the state is to be stored when it is delivered again, or 0. */
+    private long savepointIndex;
+    /** The index of the last command before the latest savepoint. */
+    private long savedCommand;
+
+    /** Identifies the current rollback. */
+    private long rollback;
+    /** Why this member has stopped its group for good, if it has. */
+    private Optional<Problem> end = Optional.empty();
+
     Recovery(
             NodeContext<?, Runnable> node,
             RaftService<Entry> raft,
@@ -76,7 +120,8 @@ final class Recovery {
             String group,
             String address,
             boolean rollsBack) {
-        groupFlag = address.equals(Wire.MAIN) ? "" : " --group " + address;
+        isMain = address.equals(Wire.MAIN);
+        groupFlag = isMain ? "" : " --group " + address;
         this.node = node;
         this.raft = raft;
         this.engine = engine;
@@ -92,6 +137,40 @@ final class Recovery {
                         "Rollbacks of the machine for a command that the group has refused.",
                         group);
         applier.onChange(this::stateChanged);
+        applier.onRestore(this::restored);
+        if (rollsBack) {
+            engine.onFailure(this::storageFailed, !isMain);
+        }
+        engine.explainStallsWith(this::wayOutOfStall);
+        var settings = SettingValues.of(node.arguments());
+        settings.read(Setting.HALT_AT, this::haltAt).ifPresent(text -> settings.report(Setting.HALT_AT, text, ""));
+    }
+
+    private String haltAt(String text) {
+        var parts = HALT_AT.matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(
+                    "expected a group, an index and the number of a call, as in raft:4711.2");
+        }
+        if (parts.group(1).equals(group)) {
+            machine.tracker().haltAt(new Call(Long.parseLong(parts.group(2)), Integer.parseInt(parts.group(3))));
+        }
+        return text;
+    }
+
+    private String wayOutOfStall() {
+        return machine.tracker()
+                .running()
+                .map(call -> ". If the call returns at no member, restart all with \"--halt-at " + group + ":"
+                        + call.logIndex() + "." + call.ordinal() + "\", and then have the group refuse it")
+                .orElse("");
+    }
+
+    /** Begins a new leadership, whose fencing token is above those in the backup. */
+    private void restored() {
+        if (failure.isEmpty() && !isRollingBack && raft.isRunning()) {
+            leadership.resume();
+        }
     }
 
     /**
@@ -103,7 +182,18 @@ final class Recovery {
         if (here) {
             ownEntries.add(index);
         }
+        if (index == savepointIndex && !isRollingBack) {
+            savepointIndex = 0;
+            engine.savepoint().whenDone(isStored -> savedCommand = isStored.orThrow() ? savedCommand : 0);
+        }
+        if (entry.operation() instanceof Entry.Lead && index > leadIndex) {
+            leadIndex = index;
+            burstIndex = 0;
+        }
         if (entry.operation() instanceof Entry.Refuse decision) {
+            if (entry.term() != 0 && burstIndex == 0 && decision.call().logIndex() >= leadIndex) {
+                burstIndex = decision.call().logIndex();
+            }
             engine.update("follow the decision at index " + index, () -> machine.decide(decision), isNeeded -> {
                 if (isNeeded) {
                     rollBack(decision);
@@ -120,7 +210,7 @@ final class Recovery {
         while (!ownEntries.isEmpty() && ownEntries.getFirst() <= reachedIndex) {
             ownEntries.removeFirst();
         }
-        if (isRollingBack || summary.failure().equals(failure)) {
+        if (isRollingBack || end.isPresent() || summary.failure().equals(failure)) {
             return;
         }
         failure = summary.failure();
@@ -144,9 +234,28 @@ final class Recovery {
     private void halt(Failure cause) {
         var problem = problem().orElseThrow();
         log.error("{} {}: {}", node.nodeId(), group, problem, cause.cause().orElse(null));
-        node.monitoring().notReady(component(), problem);
-        leadership.suspend(problem);
-        consult(cause);
+        suspend(problem);
+        consult(cause, FIRST_RETRY_DELAY);
+    }
+
+    private void suspend(Problem reason) {
+        engine.reportReadiness(component(), Optional.of(reason));
+        leadership.suspend(reason);
+    }
+
+    /** Takes this member out of its group, which can do without it or has no use for it. */
+    private void giveUp(InvariantViolation reason) {
+        if (isMain) {
+            node.vitalSignals().send(() -> {
+                throw reason;
+            });
+        } else if (end.isEmpty()) {
+            end = Optional.of(RaftProblem.MACHINE_FAILED.problem("the group has stopped at " + node.nodeId()
+                    + ", because " + reason.getMessage() + ". Correct the cause, and restart the node"));
+            log.error("{} {}: {}", node.nodeId(), group, end.get(), reason.getCause());
+            suspend(end.get());
+            var unused = raft.groupsIn(node).stop(group);
+        }
     }
 
     private String component() {
@@ -154,12 +263,15 @@ final class Recovery {
     }
 
     private void resume() {
-        node.monitoring().ready(component());
+        engine.reportReadiness(component(), Optional.empty());
         leadership.resume();
     }
 
     /** Returns what an operator has to know while the machine is halted. */
     Optional<Problem> problem() {
+        if (end.isPresent()) {
+            return end;
+        }
         return failure.map(cause -> cause.code()
                 .problem("the machine of " + node.nodeId() + " has halted at index "
                         + cause.call().logIndex()
@@ -174,19 +286,37 @@ final class Recovery {
     Wire.Report report(int version) {
         var haltedAt = failure.map(Failure::call);
         boolean isUnacknowledged =
-                haltedAt.isPresent() && ownEntries.contains(haltedAt.get().logIndex());
-        return new Wire.Report(version, isRollingBack ? 0 : applier.summary().logIndex(), haltedAt, isUnacknowledged);
+                haltedAt.isPresent() && isUnacknowledged(haltedAt.get().logIndex());
+        return new Wire.Report(
+                version,
+                isRollingBack || engine.hasFailed() ? 0 : applier.summary().logIndex(),
+                haltedAt,
+                isUnacknowledged);
+    }
+
+    /** Returns whether this member knows that no client has a reply to an entry at which it has halted. */
+    private boolean isUnacknowledged(long index) {
+        return index == vouchedIndex || ownEntries.contains(index);
+    }
+
+    /**
+     * Returns whether the log shows the same. A leader that has halted answers nothing until it has begun a new leadership.
+     * Only a member that has been delivered the whole log may ask.
+     */
+    private boolean isInBurst(long index) {
+        return burstIndex != 0 && index >= burstIndex && applier.summary().isBinary();
     }
 
     // ---- deciding
 
     private boolean isHaltedBy(Failure cause) {
-        return !isRollingBack && failure.equals(Optional.of(cause)) && raft.isRunning();
+        return !isRollingBack && end.isEmpty() && failure.equals(Optional.of(cause)) && raft.isRunning();
     }
 
-    private void consult(Failure cause) {
+    private void consult(Failure cause, Duration delay) {
         if (isHaltedBy(cause)) {
-            decide(cause, false).whenDone(outcome -> node.timers().after(RETRY_DELAY, () -> consult(cause)));
+            var next = Collections.min(List.of(delay.multipliedBy(2), RETRY_DELAY));
+            decide(cause, false).whenDone(outcome -> node.timers().after(delay, () -> consult(cause, next)));
         }
     }
 
@@ -211,12 +341,22 @@ final class Recovery {
     private Promise<Wire> decide(Failure cause, boolean isOrdered) {
         // After the read, this member has seen any decision that has let another one pass.
         return Promises.andThen(
-                members.census(),
+                members.census().map(census -> remember(cause.call(), census)),
                 census -> Promises.andThen(raft.read(), index -> {
                     var settled = new Promise<Boolean>();
                     engine.update("wait for decisions", () -> true, done -> settled.complete(new Outcome.Ok<>(done)));
                     return Promises.andThen(settled, done -> decide(cause, census, isOrdered));
                 }));
+    }
+
+    /** Keeps what the proposer of an entry knows, in case it ends before the group has decided. */
+    private Members.Census remember(Call call, Members.Census census) {
+        if (census.reports().values().stream()
+                .anyMatch(
+                        report -> report.isUnacknowledged() && report.haltedAt().equals(Optional.of(call)))) {
+            vouchedIndex = call.logIndex();
+        }
+        return census;
     }
 
     private Promise<Wire> decide(Failure cause, Members.Census census, boolean isOrdered) {
@@ -225,7 +365,7 @@ final class Recovery {
         }
         var call = cause.call();
         var halted = new ArrayList<String>();
-        boolean isUnacknowledged = report(0).isUnacknowledged();
+        boolean isUnacknowledged = isUnacknowledged(call.logIndex()) || isInBurst(call.logIndex());
         for (var entry : census.reports().entrySet()) {
             var report = entry.getValue();
             if (report.logIndex() >= call.logIndex()
@@ -234,14 +374,11 @@ final class Recovery {
                         cause,
                         ". The member " + entry.getKey() + " has applied it, so the fault is in this"
                                 + " node's program or machine");
-                node.vitalSignals().send(() -> {
-                    throw violation;
-                });
+                giveUp(violation);
                 return refusal(RaftProblem.COMMAND_NOT_REFUSABLE.problem(entry.getKey() + " has applied the command"));
             }
             if (report.haltedAt().equals(Optional.of(call))) {
                 halted.add(entry.getKey());
-                isUnacknowledged |= report.isUnacknowledged();
             }
         }
         if (leadership.electedTerm() == 0 || !members.isMajorityWith(halted)) {
@@ -259,16 +396,22 @@ final class Recovery {
         }
         var decision = new Entry.Refuse(call, "the group has refused the command, because " + cause.description());
         return Promises.andThen(
-                raft.submit(new Entry(true, 0, 0, 0, 0, decision)), index -> Promises.ok(new Wire.Done()));
+                raft.submit(new Entry(true, 0, isUnacknowledged ? leadership.electedTerm() : 0, 0, 0, decision)),
+                index -> Promises.ok(new Wire.Done()));
     }
 
     // ---- following a decision
 
     private void rollBack(Entry.Refuse decision) {
-        if (isRollingBack) {
+        if (isRollingBack || end.isPresent()) {
             return;
         }
         rollbackCounter.accept(1);
+        long command = applier.summary().index();
+        if (command - savedCommand > engine.storingBytes() / STATE_BYTES_PER_COMMAND) {
+            savedCommand = command;
+            savepointIndex = decision.call().logIndex();
+        }
         log.warn(
                 "{} {}: rolling back to leave out a call at index {}: {}",
                 node.nodeId(),
@@ -292,7 +435,11 @@ final class Recovery {
         isRollingBack = true;
         leadership.suspend(
                 RaftProblem.MACHINE_HALTED.problem("the machine of " + node.nodeId() + " is being rolled back"));
+        long own = ++rollback;
         engine.rollBack(() -> {
+            if (own != rollback || end.isPresent()) {
+                return;
+            }
             isRollingBack = false;
             failure = Optional.empty();
             applier.refresh();
@@ -300,8 +447,48 @@ final class Recovery {
         });
     }
 
+    // ---- failures of the machine's storage
+
+    private void storageFailed(StateFailure cause) {
+        isRollingBack = true;
+        long own = ++rollback;
+        suspend(cause.problem());
+        if (cause.isPermanent()) {
+            giveUp(cause.toViolation());
+            return;
+        }
+        log.error("{} {}: {}", node.nodeId(), group, cause.problem(), cause.inARow() == 1 ? cause.cause() : null);
+        members.census().whenDone(census -> {
+            var healthy = census.orThrow().reports().entrySet().stream()
+                    .filter(member -> member.getValue().logIndex() > 0
+                            && member.getValue().haltedAt().isEmpty())
+                    .map(Map.Entry::getKey)
+                    .toList();
+            reopen(cause, healthy, own);
+        });
+    }
+
+    private void reopen(StateFailure cause, List<String> healthy, long own) {
+        var voters = raft.status().core().membership().voters();
+        var successors = healthy.stream().filter(voters::contains).toList();
+        if (cause.inARow() >= MAX_FAILURES_IN_A_ROW && 2 * successors.size() > voters.size()) {
+            giveUp(cause.toViolation());
+            return;
+        }
+        if (leadership.electedTerm() != 0 && !successors.isEmpty()) {
+            // If this fails, the member either recovers or tries again after its next failure.
+            var unused = raft.transferLeadership(successors.get(cause.inARow() % successors.size()));
+        }
+        node.timers()
+                .after(Collections.min(List.of(RETRY_DELAY.multipliedBy(cause.inARow()), MAX_REOPEN_DELAY)), () -> {
+                    if (own == rollback) {
+                        rollBack();
+                    }
+                });
+    }
+
     void stop() {
         node.monitoring().unregisterMeter("replica_rollbacks", group);
-        node.monitoring().ready(component());
+        engine.reportReadiness(component(), Optional.empty());
     }
 }

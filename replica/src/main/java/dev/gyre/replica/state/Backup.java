@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param machine the simple name of the machine's class
  * @param commands the simple names of its commands
- * @param sessions the sessions that were open, which a restore reports as ended
+ * @param sessions the sessions whose end the machine has not learned of, which a restore reports as ended
  */
 record Backup(
         String machine,
@@ -26,7 +27,7 @@ record Backup(
         int version,
         long fencingToken,
         List<Long> sessions,
-        List<TimerTable.Pending> timers) {
+        Collection<TimerTable.Pending> timers) {
     private static final byte[] MAGIC = "gyre-replica-backup-1\n".getBytes(StandardCharsets.US_ASCII);
 
     static Backup of(Program<?, ?, ?> program, Ledger ledger) {
@@ -37,8 +38,9 @@ record Backup(
                 ledger.timeNanos(),
                 ledger.counters.version,
                 ledger.counters.fencingToken,
-                ledger.sessions().ids(),
-                ledger.timers().toList());
+                Stream.concat(ledger.counters.endedSessions.stream(), ledger.sessions().ids().stream())
+                        .toList(),
+                ledger.timers().freeze());
     }
 
     private static List<String> commandsOf(Program<?, ?, ?> program) {
@@ -91,7 +93,7 @@ record Backup(
                         Binary.readList(ByteBuffer::getLong, in),
                         Binary.readList(TimerTable.Pending::read, in)));
         backup.requireFits(program);
-        program.codecs().requireNoRenaming(backup::timers);
+        program.codecs().requireNoRenaming(() -> List.copyOf(backup.timers));
         return backup;
     }
 

@@ -3,6 +3,7 @@ package dev.gyre.replica.state;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.loop.LogText;
+import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.StateQuota;
 import dev.gyre.raft.replicated.Growth;
 import dev.gyre.replica.Context;
@@ -49,6 +50,7 @@ final class Calls<C, R> {
     private final long logIndex;
     private final EntryContext<C, R> context;
     private final Consumer<String> onDropped;
+    private final CallTracker tracker;
     private int ordinal;
 
     /**
@@ -62,7 +64,9 @@ final class Calls<C, R> {
             Map<Call, String> refusals,
             StateQuota quota,
             long logIndex,
+            CallTracker tracker,
             Consumer<String> onDropped) {
+        this.tracker = tracker;
         this.onDropped = onDropped;
         this.machine = machine;
         this.codecs = codecs;
@@ -79,9 +83,14 @@ final class Calls<C, R> {
         if (ledger.counters.isBinary) {
             ledger.counters.index++;
         }
-        var reason = refusals.isEmpty() ? null : refusals.get(new Call(logIndex, ordinal));
+        var call = new Call(logIndex, ordinal);
+        var reason = refusals.isEmpty() ? null : refusals.get(call);
         if (reason != null) {
-            ledger.counters.refused.add(new Call(logIndex, ordinal));
+            ledger.counters.refused.add(call);
+        } else {
+            tracker.begin(call).ifPresent(failure -> {
+                throw new Halt(failure);
+            });
         }
         return reason;
     }
@@ -111,6 +120,7 @@ final class Calls<C, R> {
             } else {
                 context.open(0);
                 try {
+                    quota.applied(1, 0);
                     machine.sessionEnded(session, context);
                 } catch (RpcError ignored) {
                     log.debug("the machine has refused the end of session {}", session, ignored);
@@ -150,7 +160,7 @@ final class Calls<C, R> {
         }
         context.open(session);
         try {
-            boolean isTrial = quota.isExceeded() && quota.beginTrial(command, growthOf(machine, command));
+            boolean isTrial = quota.isExceeded() && quota.beginTrial(command, growthForTrial(command));
             var answer = answer(machine, command, context, codecs);
             if (isTrial) {
                 quota.endTrial(command);
@@ -163,6 +173,12 @@ final class Calls<C, R> {
         } finally {
             context.close();
         }
+    }
+
+    /** Only members above their quota ask, so a failure must have no effect on the command. The leader reports it. */
+    private Growth growthForTrial(C command) {
+        var growth = Attempt.of(() -> growthOf(machine, command));
+        return growth.failure().isPresent() ? Growth.POSSIBLE : growth.get();
     }
 
     private static String originOf(@Nullable String timer) {

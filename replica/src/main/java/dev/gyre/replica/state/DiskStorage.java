@@ -2,6 +2,7 @@ package dev.gyre.replica.state;
 
 import dev.gyre.core.Problem;
 import dev.gyre.raft.RaftProblem;
+import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.Folders;
 import dev.gyre.raft.engine.State;
 import dev.gyre.replica.DiskMachine;
@@ -20,7 +21,10 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Lets a {@link DiskMachine} store itself, together with a {@link LedgerFile}.
@@ -29,6 +33,11 @@ import java.util.stream.Stream;
  * {@code A}, the length of the attachment (4 bytes) and the attachment.
  */
 final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C, R, S> implements State.OnDisk {
+    private static final Logger log = LoggerFactory.getLogger(DiskStorage.class);
+
+    /** The folder of the machines that read a backup before it is restored. */
+    private static final String STAGING = "staging";
+
     private static final byte ATTACHED = 'A';
 
     /** Holds the last position while a backup is restored, because a crash may then leave the machine without one. */
@@ -39,6 +48,9 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     private Optional<DiskMachine.Position> position = Optional.empty();
     private boolean isRestoringBackup;
     private boolean isClosed;
+    private boolean hasStarted;
+    /** Whether an unfinished restore has left the machine empty, so that only another restore may follow. */
+    private boolean isEmptied;
 
     /** Whether the machine may hold something that is not the state at any index, and so must not be committed. */
     private boolean isBroken;
@@ -71,8 +83,12 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     }
 
     @Override
-    public OptionalLong hash() throws IOException {
-        return disk().hash();
+    public Capture<Survey> survey(boolean withHash) throws IOException {
+        var value = withHash ? disk().hash() : OptionalLong.empty();
+        var hash = value.stream()
+                .mapToObj(bits -> new Hash(Hash.FIRST_METHOD, bits))
+                .findAny();
+        return new Capture<>(true, () -> new Survey(OptionalLong.empty(), hash));
     }
 
     @Override
@@ -100,12 +116,17 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
 
     @Override
     public Optional<Commit> recover() throws IOException {
+        if (!hasStarted && folder().isPresent()) {
+            Folders.deleteTree(folder().get().resolve(STAGING));
+        }
+        hasStarted = true;
         position = disk().lastCommit();
         var saved = folder().map(folder -> folder.resolve(BEFORE_RESTORE)).filter(Files::exists);
         isRestoringBackup = saved.isPresent();
-        if (position.isEmpty() && saved.isPresent()) {
+        isEmptied = position.isEmpty() && saved.isPresent();
+        if (isEmptied) {
             // The next entry is the restore, so it does not matter that the machine is empty.
-            var in = ByteBuffer.wrap(Files.readAllBytes(saved.get()));
+            var in = ByteBuffer.wrap(Files.readAllBytes(saved.orElseThrow()));
             position = Optional.of(new DiskMachine.Position(in.getLong(), Binary.readBytes(in)));
         }
         if (position.isEmpty()) {
@@ -126,6 +147,9 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
 
     @Override
     public void commit(Commit commit) throws IOException {
+        if (isEmptied) {
+            return; // with a position, the empty machine would pass for the former state
+        }
         isBroken = true;
         var metadata = ledgerFile.store(replicated.ledger(), commit.logIndex());
         var attachment = commit.attachment();
@@ -151,21 +175,24 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     // ---- snapshots and backups
 
     @Override
-    public Capture snapshot(long logIndex) throws IOException {
+    public Capture<Image> snapshot(long logIndex, boolean areAllCurrent) throws IOException {
         return capture(snapshotHead(logIndex));
     }
 
     @Override
-    public Capture backup() throws IOException {
+    public Capture<Image> backup() throws IOException {
         return capture(backupHead());
     }
 
-    private Capture capture(byte[] head) throws IOException {
+    private Capture<Image> capture(Supplier<byte[]> head) throws IOException {
+        if (isEmptied) {
+            throw new IOException("the machine is in the middle of a restore");
+        }
         var checkpoint = disk().checkpoint();
-        return new Capture(true, () -> new Image() {
+        return new Capture<>(true, () -> new Image() {
             @Override
             public void write(OutputStream out) throws IOException {
-                out.write(head);
+                out.write(head.get());
                 checkpoint.write(out);
             }
 
@@ -185,6 +212,7 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
         isBroken = true;
         replicated.replace(replicated.machine(), head.ledger(), head.logIndex());
         disk().restore(snapshot);
+        isEmptied = false;
         isBroken = false;
         return head.logIndex();
     }
@@ -201,6 +229,19 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
             }
 
             @Override
+            public void rehearse() throws Exception {
+                if (program.usesFolder() && folder().isPresent()) {
+                    var staging = Files.createTempDirectory(
+                            Files.createDirectories(folder().get().resolve(STAGING)), "");
+                    try {
+                        rehearseIn(staging, backup);
+                    } finally {
+                        Folders.deleteTree(staging);
+                    }
+                }
+            }
+
+            @Override
             public void install() throws Exception {
                 savePosition();
                 isBroken = true;
@@ -208,9 +249,43 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
                     replicated.restore(replicated.machine(), Backup.read(in, program));
                     disk().restore(in);
                 }
+                isEmptied = false;
                 isBroken = false;
             }
         };
+    }
+
+    /** Has a second machine restore a backup, unless the factory cannot make one that is independent of the first. */
+    private void rehearseIn(Path staging, Callable<InputStream> backup) throws Exception {
+        var opened = Attempt.of(() -> (DiskMachine<?, ?>) program.factory().apply(Optional.of(staging)));
+        if (opened.failure().isPresent() || isInUse(opened.get())) {
+            log.warn(
+                    "the backup is restored without a trial, because the factory opens no second machine in {}",
+                    staging,
+                    opened.failure().orElse(null));
+            return;
+        }
+        try (var second = opened.get();
+                var in = backup.call()) {
+            if (second.lastCommit().isPresent()) {
+                log.warn("the backup is restored without a trial, because the machine ignores its folder {}", staging);
+                return;
+            }
+            var unused = Backup.read(in, program);
+            second.restore(in);
+            second.commit(new DiskMachine.Position(1, new byte[] {0}));
+        }
+    }
+
+    @Override
+    void undoRestore() throws IOException {
+        reset();
+        recover();
+    }
+
+    @Override
+    boolean hasState() {
+        return position.isPresent() && !isEmptied;
     }
 
     private void savePosition() throws IOException {
@@ -234,6 +309,7 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
         close();
         resetTo(program.factory().apply(machineFolder));
         isClosed = false;
+        isBroken = false;
     }
 
     /** Closes the machine without committing it. Further calls have no effect. */

@@ -77,6 +77,9 @@ public record Entry(
     /** A step of a restore. It is valid in any term, and does not advance the time. */
     public record Restore(Control control) implements Operation {}
 
-    /** The decision that a call in an earlier entry is not made. It is valid in any term, and does not advance the time. */
+    /**
+     * The decision that a call in an earlier entry is not made. It is valid in any term, and does not advance the time. The
+     * term of its entry is 0 if a client may have had a reply to the call.
+     */
     public record Refuse(Call call, String reason) implements Operation {}
 }

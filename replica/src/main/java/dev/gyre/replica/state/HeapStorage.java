@@ -1,57 +1,50 @@
 package dev.gyre.replica.state;
 
 import dev.gyre.core.json.StateCodec;
+import dev.gyre.raft.engine.BufferedImage;
+import dev.gyre.raft.engine.DerivedFormat;
+import dev.gyre.raft.engine.HeapFormat;
+import dev.gyre.raft.engine.PrefixedImage;
 import dev.gyre.raft.engine.State;
-import dev.gyre.raft.engine.WholeInput;
 import dev.gyre.replica.Machine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** Stores a machine in memory with its {@link MachineFormat}. */
+/** Stores a machine in memory with its {@link HeapFormat}. */
 final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C, R, S> implements State.InMemory {
     private final Supplier<S> factory;
-    private final MachineFormat<S> format;
+    private final HeapFormat<S> format;
 
     /** The initial state as JSON, from which a rollback can start even if the factory returns a singleton. */
     private final byte[] initial;
-
-    @SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
-    private record Buffered(byte[] head, byte[] machine, OptionalLong sizeBytes) implements Image {
-        @Override
-        public void write(OutputStream out) throws IOException {
-            out.write(head);
-            out.write(machine);
-        }
-    }
-
-    private record Decoded(long sizeBytes, Runnable installation) implements Replacement {
-        @Override
-        public void install() {
-            installation.run();
-        }
-    }
 
     HeapStorage(Program<C, R, S> program, S machine, Supplier<S> factory) {
         super(program, machine);
         this.factory = factory;
         var codecs = program.codecs();
         format = program.snapshotCodec()
-                .<MachineFormat<S>>map(MachineFormat.Custom::new)
-                .orElseGet(() -> new MachineFormat.Json<>(StateCodec.withFactory(
-                        program.type(),
-                        machine,
-                        factory,
-                        codecs.commandType().getRawClass(),
-                        codecs.replyType().getRawClass())));
+                .<HeapFormat<S>>map(CustomFormat::new)
+                .orElseGet(() -> new DerivedFormat<>(
+                        StateCodec.withFactory(
+                                program.type(),
+                                machine,
+                                factory,
+                                codecs.commandType().getRawClass(),
+                                codecs.replyType().getRawClass()),
+                        true));
         try {
-            initial = program.snapshotCodec().isEmpty() ? format.encode(machine) : new byte[0];
+            var out = new ByteArrayOutputStream();
+            if (program.snapshotCodec().isEmpty()) {
+                format.encode(machine, false).write(out);
+            }
+            initial = out.toByteArray();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -63,8 +56,9 @@ final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     }
 
     @Override
-    public OptionalLong hash() throws IOException {
-        return OptionalLong.of(format.hash(replicated.machine()));
+    public Capture<Survey> survey(boolean withHash) {
+        boolean isCurrent = replicated.ledger().counters.isCurrent();
+        return capture(machine -> withHash ? format.hash(machine, isCurrent) : format.size(machine));
     }
 
     @Override
@@ -73,46 +67,37 @@ final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     }
 
     @Override
-    public Capture snapshot(long logIndex) {
-        return capture(() -> snapshotHead(logIndex));
+    public Capture<Image> snapshot(long logIndex, boolean areAllCurrent) {
+        return image(snapshotHead(logIndex));
     }
 
     @Override
-    public Capture backup() {
-        return capture(this::backupHead);
+    public Capture<Image> backup() {
+        return image(backupHead());
     }
 
-    private Capture capture(Supplier<byte[]> head) {
-        Optional<S> copy = replicated.machine().copyForSnapshot().map(program.type()::cast);
-        if (copy.isEmpty()) {
-            return new Capture(false, () -> encode(head.get(), replicated.machine()));
-        }
-        var current = head.get();
-        return new Capture(true, () -> encode(current, copy.get()));
+    private Capture<Image> image(Supplier<byte[]> head) {
+        boolean isCurrent = replicated.ledger().counters.isCurrent();
+        return capture(machine -> new PrefixedImage(
+                new BufferedImage(head.get(), OptionalLong.empty()), format.encode(machine, isCurrent)));
     }
 
-    private Image encode(byte[] head, S machine) throws IOException {
-        var bytes = format.encode(machine);
-        return new Buffered(head, bytes, OptionalLong.of(format.sizeOf(bytes)));
-    }
-
-    private Replacement decode(InputStream in, Consumer<S> installation) throws IOException {
-        var bytes = WholeInput.read(in);
-        var machine = format.decode(bytes);
-        return new Decoded(format.sizeOf(bytes), () -> installation.accept(machine));
+    private <T> Capture<T> capture(HeapFormat.Pass<S, T> pass) {
+        var machine = replicated.machine();
+        return format.capture(machine, machine.copyForSnapshot().map(program.type()::cast), pass);
     }
 
     @Override
     public Replacement readSnapshot(InputStream in) throws IOException {
         var head = readHead(in);
-        return decode(in, machine -> replicated.replace(machine, head.ledger(), head.logIndex()));
+        return format.decode(in).installedBy(machine -> replicated.replace(machine, head.ledger(), head.logIndex()));
     }
 
     @Override
     public Replacement readBackup(Callable<InputStream> backup) throws Exception {
         try (var in = backup.call()) {
             var head = Backup.read(in, program);
-            return decode(in, machine -> replicated.restore(machine, head));
+            return format.decode(in).installedBy(machine -> replicated.restore(machine, head));
         }
     }
 
@@ -122,9 +107,14 @@ final class HeapStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     }
 
     @Override
+    public OptionalLong trackedSize() {
+        return format.trackedSize(replicated.machine());
+    }
+
+    @Override
     public void reset() throws IOException {
         if (program.snapshotCodec().isEmpty()) {
-            replicated.reset(format.decode(initial));
+            replicated.reset(format.decode(new ByteArrayInputStream(initial)).machine());
         } else {
             resetTo(factory.get());
         }

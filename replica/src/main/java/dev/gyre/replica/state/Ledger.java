@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -38,6 +39,9 @@ final class Ledger {
 
     /** The number of sessions that expire with one entry, each of which may cost a call of the machine. */
     private static final int MAX_EXPIRED = 128;
+
+    /** The objects of a session and of its owner, without its answers. */
+    private static final long SESSION_OVERHEAD_BYTES = 256;
 
     private static final int MAX_ANSWER_BYTES = 1 << 16;
     private static final long DEFAULT_SESSION_TIMEOUT_NANOS =
@@ -91,9 +95,9 @@ final class Ledger {
         return owners;
     }
 
-    /** Returns the stored size of the sessions, without visiting them. */
+    /** Returns an estimate of the heap of the sessions and of their snapshot, without visiting them. */
     long sessionBytes() {
-        return sessions.sizeBytes() + 2L * Long.BYTES * owners.size();
+        return 2 * sessions.sizeBytes() + SESSION_OVERHEAD_BYTES * sessions.size();
     }
 
     TimerTable timers() {
@@ -217,7 +221,7 @@ final class Ledger {
      * Begins a new history at an index: ends all sessions, discards the events, and replaces the timers. This cannot be
      * recorded as a change.
      */
-    void restart(long index, long timeNanos, List<TimerTable.Pending> pending) {
+    void restart(long index, long timeNanos, Collection<TimerTable.Pending> pending) {
         forgetChanges();
         counters.index = index;
         counters.restoredIndex = index;

@@ -8,11 +8,11 @@ import dev.gyre.replica.wire.Call;
 import dev.gyre.replica.wire.Format;
 import dev.gyre.replica.wire.JsonProtocol;
 import dev.gyre.replica.wire.Notice;
-import java.io.DataOutput;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +47,7 @@ final class LedgerFormat {
     private LedgerFormat() {}
 
     static byte[] encode(Ledger ledger) {
-        return ledger.counters.isBinary ? Binary.encode(ledger, 1 << 10, LedgerFormat::write) : toJson(ledger);
+        return freeze(ledger).get();
     }
 
     /** @throws IllegalArgumentException if the bytes are not a ledger that this release can read */
@@ -58,22 +58,36 @@ final class LedgerFormat {
         return Binary.decode("the replica's metadata", bytes, in -> read(in, settings));
     }
 
-    private static void write(Ledger ledger, DataOutput out) throws IOException {
-        out.writeByte(ledger.counters.isCurrent() ? CURRENT : BINARY);
-        ledger.counters.write(out);
-        Binary.writeBytes(ledger.sessions().toBytes(), out);
-        out.writeLong(ledger.events().discardedIndex());
-        Binary.writeList(ledger.timers().toList(), TimerTable.Pending::write, out);
-        Binary.writeList(ledger.events().toList(), Notice::write, out);
-        if (ledger.counters.isCurrent()) {
-            Binary.writeList(
-                    ledger.owners().entrySet(),
-                    (owned, to) -> {
-                        to.writeLong(owned.getKey());
-                        to.writeLong(owned.getValue());
-                    },
-                    out);
+    /** Returns the encoding of a ledger as it is now. Its timers and events are visited only when that is asked for. */
+    static Supplier<byte[]> freeze(Ledger ledger) {
+        if (!ledger.counters.isBinary) {
+            var json = toJson(ledger);
+            return () -> json;
         }
+        boolean isCurrent = ledger.counters.isCurrent();
+        var counters = Binary.encode(ledger.counters, 1 << 7, Counters::write);
+        var sessions = ledger.sessions().toBytes();
+        var owners = new TreeMap<>(ledger.owners());
+        long discardedIndex = ledger.events().discardedIndex();
+        var timers = ledger.timers().freeze();
+        var events = ledger.events().toList();
+        return () -> Binary.encode(isCurrent ? CURRENT : BINARY, 1 << 10, (form, out) -> {
+            out.writeByte(form);
+            out.write(counters);
+            Binary.writeBytes(sessions, out);
+            out.writeLong(discardedIndex);
+            Binary.writeList(timers, TimerTable.Pending::write, out);
+            Binary.writeList(events, Notice::write, out);
+            if (isCurrent) {
+                Binary.writeList(
+                        owners.entrySet(),
+                        (owned, to) -> {
+                            to.writeLong(owned.getKey());
+                            to.writeLong(owned.getValue());
+                        },
+                        out);
+            }
+        });
     }
 
     private static Ledger read(ByteBuffer in, Ledger.Settings settings) {
@@ -106,7 +120,7 @@ final class LedgerFormat {
     private static byte[] toJson(Ledger ledger) {
         var json = ledger.settings().json();
         var counters = ledger.counters;
-        var timers = ledger.timers().toList().stream()
+        var timers = ledger.timers().freeze().stream()
                 .map(timer -> new StoredTimer(
                         timer.key(), timer.deadlineNanos(), JsonProtocol.embed(timer.command(), json.commands())))
                 .toList();

@@ -2,6 +2,7 @@ package dev.gyre.replica.state;
 
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Problem;
+import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.State;
 import dev.gyre.replica.DiskMachine;
 import dev.gyre.replica.Machine;
@@ -11,10 +12,11 @@ import java.io.InputStream;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 
 /**
  * The way in which a {@link ReplicatedMachine} is stored: by a snapshot codec, or by the machine itself.
@@ -34,7 +36,7 @@ public abstract sealed class MachineStorage<C, R, S extends Machine<C, R>> permi
     final ReplicatedMachine<C, R, S> replicated;
 
     /** The machines that the factory has returned, which have had commands applied to them. */
-    private final List<WeakReference<S>> used = new ArrayList<>();
+    private final List<WeakReference<Object>> used = new CopyOnWriteArrayList<>();
 
     MachineStorage(Program<C, R, S> program, S machine) {
         used.add(new WeakReference<>(machine));
@@ -68,8 +70,46 @@ public abstract sealed class MachineStorage<C, R, S extends Machine<C, R>> permi
     /** Returns this object as the engine uses it. */
     public abstract State state();
 
-    /** Returns the machine's hash, if it has one. */
-    public abstract OptionalLong hash() throws IOException;
+    /** See {@link State#timerBytes}. */
+    public long timerBytes() {
+        return replicated.ledger().timers().heapBytes();
+    }
+
+    /** See {@link State#sessionBytes}. */
+    public long sessionBytes() {
+        return replicated.ledger().sessionBytes();
+    }
+
+    /** Installs a backup like a call of the machine, which halts if it fails and can then be refused. */
+    public Optional<String> restoreAt(long logIndex, Callable<?> installation) throws Exception {
+        var refusal = replicated.beginRestore(logIndex);
+        if (refusal.isPresent()) {
+            if (!hasState()) {
+                throw new InvariantViolation("the group has refused the restore, but the machine has lost its former"
+                        + " state: start this node with neither its data folder nor the machine's files");
+            }
+        } else if (replicated.obstacle().isEmpty()) {
+            var thrown = Attempt.of(installation).failure();
+            if (thrown.isPresent()) {
+                undoRestore();
+                if (!hasState()) { // this member must not count towards a refusal
+                    throw new IOException(
+                            "the machine has discarded its state, and then thrown " + thrown.get(), thrown.get());
+                }
+                replicated.restoreFailed(logIndex, thrown.get());
+            }
+        }
+        replicated.endRestore(logIndex);
+        return refusal;
+    }
+
+    /** Returns to the state before a restore that has failed, as far as the machine can. */
+    void undoRestore() throws IOException {}
+
+    /** Returns false if an unfinished restore has left the machine empty. */
+    boolean hasState() {
+        return true;
+    }
 
     /** Returns the machine if it is stored as JSON, and so can be compared field by field. */
     public abstract Optional<S> comparable();
@@ -86,7 +126,7 @@ public abstract sealed class MachineStorage<C, R, S extends Machine<C, R>> permi
      */
     void resetTo(S initial) {
         used.removeIf(earlier -> earlier.refersTo(null));
-        if (used.stream().anyMatch(earlier -> earlier.refersTo(initial))) {
+        if (isInUse(initial)) {
             throw new InvariantViolation(
                     replicated.obstacle().map(Problem::text).orElse("") + ". A rollback needs a new machine, but the"
                             + " factory has returned one that was in use: let it create a new one on each call");
@@ -95,13 +135,22 @@ public abstract sealed class MachineStorage<C, R, S extends Machine<C, R>> permi
         replicated.reset(initial);
     }
 
-    byte[] snapshotHead(long logIndex) {
-        var ledger = LedgerFormat.encode(replicated.ledger());
-        return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + ledger.length)
-                .putLong(logIndex)
-                .putInt(ledger.length)
-                .put(ledger)
-                .array();
+    /** Returns whether commands have been applied to a machine. Any thread may call this. */
+    boolean isInUse(Object machine) {
+        return used.stream().anyMatch(earlier -> earlier.refersTo(machine));
+    }
+
+    /** Freezes the beginning of a snapshot, which any thread may then encode. */
+    Supplier<byte[]> snapshotHead(long logIndex) {
+        var frozen = LedgerFormat.freeze(replicated.ledger());
+        return () -> {
+            var ledger = frozen.get();
+            return ByteBuffer.allocate(Long.BYTES + Integer.BYTES + ledger.length)
+                    .putLong(logIndex)
+                    .putInt(ledger.length)
+                    .put(ledger)
+                    .array();
+        };
     }
 
     Head readHead(InputStream snapshot) throws IOException {
@@ -109,7 +158,7 @@ public abstract sealed class MachineStorage<C, R, S extends Machine<C, R>> permi
         return new Head(in.readLong(), LedgerFormat.decode(in.readNBytes(in.readInt()), program.ledgerSettings()));
     }
 
-    byte[] backupHead() {
-        return Backup.of(program, replicated.ledger()).toBytes();
+    Supplier<byte[]> backupHead() {
+        return Backup.of(program, replicated.ledger())::toBytes;
     }
 }

@@ -14,6 +14,7 @@ import java.util.function.Function;
  * @param snapshotCodec the format of a machine in memory, unless that is JSON
  * @param version the highest program version that it can apply
  * @param historyBytes the size of the events to retain
+ * @param usesFolder whether the machine keeps its files in the folder that it is given, so that a second one can be opened
  */
 public record Program<C, R, S extends Machine<C, R>>(
         Class<S> type,
@@ -21,7 +22,8 @@ public record Program<C, R, S extends Machine<C, R>>(
         Codecs<C, R> codecs,
         Optional<SnapshotCodec<S>> snapshotCodec,
         int version,
-        long historyBytes) {
+        long historyBytes,
+        boolean usesFolder) {
     Ledger.Settings ledgerSettings() {
         return new Ledger.Settings(codecs.json(), historyBytes);
     }

@@ -9,6 +9,7 @@ import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.Engine;
 import dev.gyre.raft.engine.StateQuota;
+import dev.gyre.raft.replicated.Growth;
 import dev.gyre.raft.session.SessionOutcome;
 import dev.gyre.raft.session.SessionRequest;
 import dev.gyre.replica.Indexed;
@@ -20,6 +21,7 @@ import dev.gyre.replica.wire.Command;
 import dev.gyre.replica.wire.Owner;
 import dev.gyre.replica.wire.Wire;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
@@ -52,6 +54,9 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     /** A snapshot follows each decision, so only those that are close together are needed at the same time. */
     private static final int MAX_REFUSALS = 1 << 16;
 
+    /** The timers or ends of sessions in one entry that the node's thread handles: as many as a request has commands. */
+    private static final int MAX_SHORT_CALLS = ReplicaProtocol.WINDOW;
+
     /** A session outlives two lost keep-alives. */
     private static final int KEEP_ALIVES_PER_TIMEOUT = 3;
 
@@ -66,7 +71,9 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     private final Codecs<C, R> codecs;
     private final boolean observesSessions;
     private final NavigableMap<Call, String> refusals = new TreeMap<>();
+    private final CallTracker tracker = new CallTracker();
     private S machine;
+    private long eventHeapBytes = Long.MAX_VALUE;
     private Ledger ledger;
     private long logIndex;
     private long wallClockMicros;
@@ -109,11 +116,30 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
                 failure);
     }
 
+    public CallTracker tracker() {
+        return tracker;
+    }
+
+    /** Limits the heap of the events that this member retains, also in any state that replaces this one. */
+    public void limitEvents(long heapBytes) {
+        eventHeapBytes = heapBytes;
+        ledger.events().limitHeap(heapBytes);
+    }
+
     // ---- entries
+
+    /** Returns whether an entry causes work that grows with the timers or the sessions. */
+    public boolean isLong(Entry entry) {
+        var operation = entry.operation();
+        boolean mayVisitAll = operation instanceof Entry.Lead || operation instanceof Entry.Configure;
+        return ledger.timers().areMoreDue(MAX_SHORT_CALLS, Math.max(entry.timeNanos(), ledger.timeNanos()))
+                || ledger.counters.endedSessions.size() > MAX_SHORT_CALLS
+                || (mayVisitAll && ledger.timers().size() + ledger.sessions().size() > MAX_SHORT_CALLS);
+    }
 
     /** Applies the entry that was committed at {@code index} in {@code term}. An exception is fatal to the replica. */
     public Result apply(long index, long term, Entry entry, StateQuota quota) {
-        var calls = new Calls<>(machine, codecs, ledger, refusals, quota, index, this::dropped);
+        var calls = new Calls<>(machine, codecs, ledger, refusals, quota, index, tracker, this::dropped);
         Outcome<Wire> answer;
         // Whatever ends this method abnormally leaves a state that must not be stored.
         failure = Optional.of(new Failure(new Call(index, 0), "the replica has stopped", Optional.empty()));
@@ -125,6 +151,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
             failure = Optional.of(halt.failure());
             answer = Engine.skipped();
         }
+        tracker.end();
         return new Result(answer, summary());
     }
 
@@ -303,7 +330,7 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
             restart(
                     counters.index,
                     ledger.timeNanos(),
-                    ledger.timers().toList(),
+                    ledger.timers().freeze(),
                     ledger.sessions().ids());
         }
         counters.logNumber = logNumber;
@@ -312,16 +339,17 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     /**
      * Begins a new history. The lost one may have given out any number of indexes, but not a million per second.
      *
-     * @param sessions the sessions that the machine knows of. They end with the next entry, which can be refused if
-     *     the machine fails, whereas a restore cannot.
+     * @param sessions the sessions that the machine knows of. They end with the next entry, where each call can be
+     *     refused alone if the machine fails.
      */
-    private void restart(long index, long timeNanos, List<TimerTable.Pending> timers, List<Long> sessions) {
+    private void restart(long index, long timeNanos, Collection<TimerTable.Pending> timers, List<Long> sessions) {
         var counters = ledger.counters;
         ledger.restart(
                 Math.max(Math.max(counters.index, index), wallClockMicros) + 1,
                 Math.max(ledger.timeNanos(), timeNanos),
                 timers);
         counters.endedSessions.addAll(sessions);
+        limitEvents(eventHeapBytes);
     }
 
     /** Takes note of the time of day in an entry that the engine applies itself. */
@@ -337,7 +365,36 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
         counters.version = Math.max(counters.version, backup.version());
         counters.fencingToken = Math.max(counters.fencingToken, backup.fencingToken());
         counters.endedSessions.clear();
-        restart(backup.index(), backup.timeNanos(), backup.timers(), backup.sessions());
+        // The time does not go back, and the age of this group must not make the backup's timers fire early.
+        long shiftNanos = counters.isCurrent() ? Math.max(0, ledger.timeNanos() - backup.timeNanos()) : 0;
+        var timers = backup.timers().stream()
+                .map(timer -> new TimerTable.Pending(timer.key(), timer.deadlineNanos() + shiftNanos, timer.command()))
+                .toList();
+        restart(backup.index(), backup.timeNanos(), timers, backup.sessions());
+    }
+
+    /** Begins the only call of the entry that restores a backup, and returns why the group has refused it, if it has. */
+    Optional<String> beginRestore(long index) {
+        var call = new Call(index, 1);
+        var refusal = Optional.ofNullable(refusals.get(call));
+        if (refusal.isPresent()) {
+            ledger.counters.refused.add(call);
+        } else {
+            failure = tracker.begin(call);
+        }
+        return refusal;
+    }
+
+    void restoreFailed(long index, Throwable cause) {
+        failure = Optional.of(new Failure(
+                new Call(index, 1), "the backup cannot be restored: " + Attempt.describe(cause), Optional.of(cause)));
+    }
+
+    void endRestore(long index) {
+        tracker.end();
+        if (failure.isEmpty()) {
+            logIndex = index;
+        }
     }
 
     // ---- failures
@@ -454,7 +511,13 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
      * @throws RpcError if it must not be proposed
      */
     public void admit(C command, StateQuota quota) {
-        quota.admit(command, Calls.growthOf(machine, command));
+        Growth growth;
+        try {
+            growth = Calls.growthOf(machine, command);
+        } catch (AssertionError | LinkageError | StackOverflowError e) {
+            throw new IllegalStateException(e); // concerns only this command
+        }
+        quota.admit(command, growth);
     }
 
     // ---- storage
@@ -470,12 +533,13 @@ public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
     /** Continues with a stored state, which must belong to this group. */
     void replace(S stored, Ledger storedLedger, long index) {
         program.requireSupported(storedLedger.counters.version);
-        codecs.requireNoRenaming(storedLedger.timers()::toList);
+        codecs.requireNoRenaming(() -> List.copyOf(storedLedger.timers().freeze()));
         if (storedLedger.counters.group != 0) {
             requireSameGroup(storedLedger.counters.group);
         }
         machine = stored;
         ledger = storedLedger;
+        limitEvents(eventHeapBytes);
         logIndex = index;
         failure = Optional.empty();
     }

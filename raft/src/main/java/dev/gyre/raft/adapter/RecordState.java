@@ -1,0 +1,73 @@
+package dev.gyre.raft.adapter;
+
+import dev.gyre.core.json.StateCodec;
+import dev.gyre.raft.engine.DerivedFormat;
+import dev.gyre.raft.engine.HeapFormat;
+import dev.gyre.raft.engine.State;
+import dev.gyre.raft.replicated.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.OptionalLong;
+import java.util.concurrent.Callable;
+
+/**
+ * The state of a {@code ReplicatedNode}. Its backups are the JSON of its record. So are its snapshots, unless the engine
+ * knows that every member reads the binary encoding.
+ */
+public final class RecordState<M, S extends StateMachine<M>> implements State.InMemory {
+    private final Class<S> type;
+    private final HeapFormat<S> format;
+    /** A restore replaces it on a background thread, while the node's thread asks it whether a request is a read. */
+    private volatile S machine;
+
+    public RecordState(Class<M> messages, Class<S> type, S first) {
+        this.type = type;
+        format = new DerivedFormat<>(StateCodec.of(type, first, messages).asObjectCodec(), false);
+        machine = first;
+    }
+
+    public S machine() {
+        return machine;
+    }
+
+    private <T> Capture<T> capture(HeapFormat.Pass<S, T> pass) {
+        return format.capture(machine, machine.copyForSnapshot().map(type::cast), pass);
+    }
+
+    @Override
+    public Capture<Image> snapshot(long logIndex, boolean areAllCurrent) {
+        return capture(view -> format.encode(view, areAllCurrent));
+    }
+
+    @Override
+    public Capture<Image> backup() {
+        return capture(view -> format.encode(view, false));
+    }
+
+    @Override
+    public Capture<Survey> survey(boolean withHash) {
+        return capture(format::size);
+    }
+
+    @Override
+    public Replacement readSnapshot(InputStream in) throws IOException {
+        return format.decode(in).installedBy(decoded -> machine = decoded);
+    }
+
+    @Override
+    public Replacement readBackup(Callable<InputStream> backup) throws Exception {
+        try (var in = backup.call()) {
+            return readSnapshot(in);
+        }
+    }
+
+    @Override
+    public long measure() throws IOException {
+        return format.measure(machine);
+    }
+
+    @Override
+    public OptionalLong trackedSize() {
+        return format.trackedSize(machine);
+    }
+}

@@ -1,0 +1,14 @@
+package dev.gyre.raft.engine;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.OptionalLong;
+
+/** An image in an array. */
+@SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
+public record BufferedImage(byte[] bytes, OptionalLong sizeBytes) implements State.Image {
+    @Override
+    public void write(OutputStream out) throws IOException {
+        out.write(bytes);
+    }
+}

@@ -1,0 +1,101 @@
+package dev.gyre.raft.engine;
+
+import dev.gyre.core.codec.EncodedState;
+import dev.gyre.core.codec.ObjectCodec;
+import dev.gyre.core.json.StateImage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The default format, which is derived from the types of a machine: binary, or JSON for readers of earlier releases.
+ *
+ * @param <S> the class of the machine
+ */
+public final class DerivedFormat<S> implements HeapFormat<S> {
+    private static final Logger log = LoggerFactory.getLogger(DerivedFormat.class);
+
+    private record Binary(EncodedState encoded, OptionalLong sizeBytes) implements State.Image {
+        @Override
+        public void write(OutputStream out) throws IOException {
+            encoded.writeTo(out);
+        }
+
+        @Override
+        public void verify() throws IOException {
+            encoded.verify();
+        }
+    }
+
+    private final ObjectCodec<S> codec;
+    private final boolean countsSnapshot;
+    private final AtomicBoolean hasExplained = new AtomicBoolean();
+
+    /** @param countsSnapshot whether the quota counts the snapshot of a machine beside its heap */
+    public DerivedFormat(ObjectCodec<S> codec, boolean countsSnapshot) {
+        this.codec = codec;
+        this.countsSnapshot = countsSnapshot;
+    }
+
+    private long counted(EncodedState.Size size) {
+        return size.heapBytes() + (countsSnapshot ? size.dataBytes() : 0);
+    }
+
+    @Override
+    public Optional<Supplier<S>> freeze(S machine) {
+        return codec.freeze(machine);
+    }
+
+    @Override
+    public State.Image encode(S machine, boolean isCurrent) throws IOException {
+        if (!isCurrent) {
+            return new BufferedImage(codec.encode(machine), OptionalLong.of(measure(machine)));
+        }
+        var encoded = codec.encodeBinary(machine);
+        long sizeBytes = counted(encoded.summary().size());
+        if (encoded.obstacle().isPresent() && sizeBytes >= StateQuota.SMALL_BYTES && !hasExplained.getAndSet(true)) {
+            log.info(
+                    "the snapshots of {} are JSON, which is much slower: {}",
+                    machine.getClass().getName(),
+                    encoded.obstacle().get());
+        }
+        return new Binary(encoded, OptionalLong.of(sizeBytes));
+    }
+
+    @Override
+    public Decoded<S> decode(InputStream in) throws IOException {
+        var machine = codec.decode(in);
+        return new Decoded<>(machine, measure(machine));
+    }
+
+    @Override
+    public long measure(S machine) {
+        return counted(codec.sizeOf(machine));
+    }
+
+    @Override
+    public OptionalLong trackedSize(S machine) {
+        return codec.trackedSize(machine)
+                .map(size -> OptionalLong.of(counted(size)))
+                .orElse(OptionalLong.empty());
+    }
+
+    @Override
+    public State.Survey hash(S machine, boolean isCurrent) throws IOException {
+        if (!isCurrent) {
+            return new State.Survey(
+                    OptionalLong.empty(),
+                    Optional.of(new State.Hash(State.Hash.FIRST_METHOD, StateImage.digestOf(machine))));
+        }
+        var summary = codec.summarize(machine);
+        return new State.Survey(
+                OptionalLong.of(counted(summary.size())),
+                Optional.of(new State.Hash(summary.hashMethod(), summary.hash())));
+    }
+}

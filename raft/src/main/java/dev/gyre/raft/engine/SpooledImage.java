@@ -1,0 +1,34 @@
+package dev.gyre.raft.engine;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** An image that has been written to a spool, where it begins at {@code offset}. */
+record SpooledImage(Spool spool, long offset, OptionalLong sizeBytes) implements State.Image {
+    /** Copies an image, which stays open. */
+    static SpooledImage of(State.Image image, Optional<Path> scratch) throws IOException {
+        var spool = Spool.temporary(scratch);
+        try (var out = spool.append()) {
+            image.write(out);
+        } catch (IOException | RuntimeException e) {
+            spool.delete();
+            throw e;
+        }
+        return new SpooledImage(spool, 0, image.sizeBytes());
+    }
+
+    @Override
+    public void write(OutputStream out) throws IOException {
+        try (var in = spool.read(offset)) {
+            in.transferTo(out);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        spool.delete();
+    }
+}

@@ -1,0 +1,97 @@
+package dev.gyre.replica.state;
+
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import dev.gyre.core.json.StateCodec;
+import dev.gyre.raft.engine.BufferedImage;
+import dev.gyre.raft.engine.HeapFormat;
+import dev.gyre.raft.engine.State;
+import dev.gyre.raft.engine.WholeInput;
+import dev.gyre.replica.SnapshotCodec;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
+
+/** The format of an application's codec. A machine is assumed to take as much heap as its encoding. */
+final class CustomFormat<S> implements HeapFormat<S> {
+
+    private final SnapshotCodec<S> codec;
+    private final boolean hasOwnHash;
+
+    CustomFormat(SnapshotCodec<S> codec) {
+        this.codec = codec;
+        hasOwnHash = Stream.of(codec.getClass().getMethods())
+                .anyMatch(
+                        method -> method.getName().equals("hash") && method.getDeclaringClass() != SnapshotCodec.class);
+    }
+
+    private static long counted(long length) {
+        return 2 * length;
+    }
+
+    @Override
+    public Optional<Supplier<S>> freeze(S machine) {
+        return StateCodec.freezeAllFields(machine);
+    }
+
+    @Override
+    public State.Image encode(S machine, boolean isCurrent) throws IOException {
+        var out = new ByteArrayBuilder(); // unlike a ByteArrayOutputStream, it does not grow by doubling
+        codec.write(machine, out);
+        var bytes = out.toByteArray();
+        return new BufferedImage(bytes, OptionalLong.of(counted(bytes.length)));
+    }
+
+    @Override
+    public Decoded<S> decode(InputStream in) throws IOException {
+        var bytes = WholeInput.read(in);
+        return new Decoded<>(codec.read(new ByteArrayInputStream(bytes)), counted(bytes.length));
+    }
+
+    @Override
+    public long measure(S machine) throws IOException {
+        var counter = new ByteCounter();
+        codec.write(machine, counter);
+        return counted(counter.count);
+    }
+
+    @Override
+    public OptionalLong trackedSize(S machine) {
+        return OptionalLong.empty();
+    }
+
+    @Override
+    public State.Survey hash(S machine, boolean isCurrent) throws IOException {
+        if (hasOwnHash) {
+            return survey(OptionalLong.empty(), codec.hash(machine));
+        }
+        var counter = new ByteCounter();
+        var checksum = new CRC32C();
+        codec.write(machine, new CheckedOutputStream(counter, checksum));
+        return survey(OptionalLong.of(counted(counter.count)), checksum.getValue());
+    }
+
+    private static State.Survey survey(OptionalLong sizeBytes, long hash) {
+        return new State.Survey(sizeBytes, Optional.of(new State.Hash(State.Hash.FIRST_METHOD, hash)));
+    }
+
+    private static final class ByteCounter extends OutputStream {
+        private long count;
+
+        @Override
+        public void write(int value) {
+            count++;
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            count += length;
+        }
+    }
+}

@@ -1,0 +1,155 @@
+package dev.gyre.replica;
+
+import dev.gyre.core.ServiceFactory;
+import dev.gyre.net.NetSettings;
+import dev.gyre.raft.replicated.Growth;
+import dev.gyre.testsupport.ChildProcess;
+import dev.gyre.testsupport.ReleaseCheck;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The memory that the groups of a node share. A simulated node has 1 GiB. */
+class MemoryBudgetTest {
+    private static final Duration MEASURING = Duration.ofSeconds(3);
+
+    /** A machine whose codec makes it count for any number of MiB. A command adds to that number. */
+    static final class Balloon implements Machine<Integer, Integer> {
+        int mebibytes;
+
+        @Override
+        public Integer apply(Integer more, Context<Integer, Integer> context) {
+            return mebibytes += more;
+        }
+
+        @Override
+        public Growth growthOf(Integer more) {
+            return more > 0 ? Growth.POSSIBLE : Growth.NONE;
+        }
+
+        @Override
+        public Optional<Balloon> copyForSnapshot() {
+            var copy = new Balloon();
+            copy.mebibytes = mebibytes;
+            return Optional.of(copy);
+        }
+    }
+
+    private static final class BalloonCodec implements SnapshotCodec<Balloon> {
+        private static final byte[] HALF_MEBIBYTE = new byte[1 << 19];
+
+        @Override
+        public void write(Balloon balloon, OutputStream out) throws IOException {
+            for (int i = 0; i < balloon.mebibytes; i++) {
+                out.write(HALF_MEBIBYTE);
+            }
+        }
+
+        @Override
+        public Balloon read(InputStream in) throws IOException {
+            var balloon = new Balloon();
+            balloon.mebibytes = (int) (in.transferTo(OutputStream.nullOutputStream()) / HALF_MEBIBYTE.length);
+            return balloon;
+        }
+
+        @Override
+        public long hash(Balloon balloon) {
+            return balloon.mebibytes;
+        }
+    }
+
+    @Test
+    void groupsWithinTheirQuotasAreRefusedWhenTogetherTheyFillTheNode() {
+        var spec = ReplicaSpec.of(Balloon.class, Balloon::new).withSnapshotCodec(new BalloonCodec());
+        ServiceFactory<ReplicaProtocol, Runnable> replicas = node -> {
+            var main = new ReplicaService<>(node, spec);
+            List.of("a", "b").forEach(name -> main.addGroup(name, spec));
+            return main;
+        };
+        Script.run(1, replicas, script -> {
+            var small = script.client(spec);
+            var a = script.client("a", spec);
+            var b = script.client("b", spec);
+            script.expect(() -> a.submit(200), 200);
+            script.expect(() -> b.submit(200), 200);
+            script.pause(MEASURING);
+
+            script.expectError(() -> a.submit(1), "[node-memory-full]");
+            script.expect(() -> small.submit(1), 1);
+
+            script.expect(() -> b.submit(-100), 100);
+            script.pause(MEASURING);
+            script.expect(() -> a.submit(1), 201);
+        });
+    }
+
+    @Test
+    void timersCountInTheQuotaUntilTheyFire() {
+        var spec = Registry.SPEC.withQuota(10_000);
+        var delay = Duration.ofSeconds(5);
+        Script.run(spec, script -> {
+            var client = script.client(spec);
+            script.get(() -> client.submit(new Registry.PutLater("a", "x".repeat(3_500), delay)), reply -> {});
+            script.get(() -> client.submit(new Registry.PutLater("trial", "x", delay)), reply -> {});
+            script.expectError(() -> client.submit(new Registry.PutLater("b", "x", delay)), "[state-quota-exceeded]");
+            script.pause(delay.plus(MEASURING));
+            script.expect(() -> client.submit(new Registry.PutLater("b", "x", delay)), Optional.empty());
+        });
+    }
+
+    /** Publishes as many events as a command says. */
+    static final class Publisher implements Machine<Integer, String> {
+        long published;
+
+        @Override
+        public String apply(Integer count, Context<Integer, String> context) {
+            for (int i = 0; i < count; i++) {
+                context.publish("items/" + published++, "x".repeat(200));
+            }
+            return Long.toString(published);
+        }
+    }
+
+    @ReleaseCheck
+    @Test
+    @Timeout(600)
+    void thousandGroupsPublishTwiceTheirHeap(@TempDir Path folder) throws Exception {
+        try (var process = ChildProcess.java(
+                folder.resolve("log"),
+                Map.of("_JAVA_OPTIONS", "-Xmx512m -XX:+ExitOnOutOfMemoryError"),
+                MemoryBudgetTest.class,
+                folder.toString())) {
+            for (var step : List.of("ADDED", "PUBLISHED 1000", "PUBLISHED 2000", "PUBLISHED 3000")) {
+                process.await(step, () -> process.log().contains(step));
+            }
+        }
+    }
+
+    public static void main(String[] arguments) {
+        var spec = ReplicaSpec.of(Publisher.class, Publisher::new);
+        try (var main = Replica.start(NetSettings.of("n0").dataIn(Path.of(arguments[0], "data")), spec)) {
+            var groups = IntStream.range(0, 1_000)
+                    .mapToObj(number -> main.addGroup("g" + number, spec))
+                    .toList();
+            System.out.println("ADDED");
+            for (int round = 0; round < 30; round++) {
+                var replies = groups.stream()
+                        .map(group -> group.submit(100, Duration.ofMinutes(2)))
+                        .toList();
+                replies.forEach(CompletableFuture::join);
+                System.out.println("PUBLISHED " + replies.getLast().join());
+            }
+            main.ended().join(); // until the test kills this process
+        }
+    }
+}
