@@ -260,10 +260,10 @@ class ExplanationTest {
     @Test
     void rareBranchIsShownAmongManyBlamedOperations() {
         var run = replicated(30);
-        var rare = run.step("n1", store -> store.values.remove(20));
+        var rare = run.step("n1", store -> store.values.put(20, "z"));
         IntStream.range(0, 30).forEach(i -> run.read("n1", 99));
 
-        assertThat(top(4, run)).contains(rare);
+        assertThat(top(3, run)).contains(rare);
         assertThat(shows(run, rare)).isTrue();
     }
 
