@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -121,6 +122,13 @@ public final class AdminCli {
             GroupCommands::replaceNode,
             false);
 
+    private static final Command PRINT_STATE = new Command(
+            "print-state PATH",
+            "print the state in a backup or a node's data folder as JSON",
+            run -> StatePrinter.print(
+                    Path.of(run.operands().getFirst()), run.cluster().group(), run.out()),
+            false);
+
     /** The actions that {@code --all-groups} selects. */
     private static final Map<String, Action> FOR_ALL_GROUPS = Map.of(
             "add-node",
@@ -133,8 +141,8 @@ public final class AdminCli {
             GroupCommands::restore);
 
     /** The standard commands whose names a service may use for commands of its own. */
-    private static final List<Command> REPLACEABLE =
-            List.of(DRAIN, UNDRAIN, IMPORT, REFUSE, ABORT_RESTORE, GROUPS, CREATE_GROUP, DROP_GROUP, REPLACE_NODE);
+    private static final List<Command> REPLACEABLE = List.of(
+            DRAIN, UNDRAIN, IMPORT, REFUSE, ABORT_RESTORE, PRINT_STATE, GROUPS, CREATE_GROUP, DROP_GROUP, REPLACE_NODE);
 
     private static final List<Command> STANDARD = List.of(
             new Command(
@@ -160,6 +168,7 @@ public final class AdminCli {
                     false),
             IMPORT,
             ABORT_RESTORE,
+            PRINT_STATE,
             REFUSE,
             GROUPS,
             CREATE_GROUP,
@@ -197,7 +206,7 @@ public final class AdminCli {
 
     /**
      * Returns this command line with one more command. One named {@code drain}, {@code undrain}, {@code import} or {@code refuse}
-     * replaces the standard command of that name, as does one named after {@code abort-restore} or a command for several groups.
+     * replaces the standard command of that name, as does one named after {@code abort-restore}, {@code print-state} or a command for several groups.
      *
      * @param usage the name and the operands, with optional ones in brackets, such as {@code put KEY [VALUE]}
      * @param help what the command does, in a few words
@@ -298,7 +307,9 @@ public final class AdminCli {
         if (isJson && !command.isReport() && !isForAll && !command.equals(REPLACE_NODE)) {
             throw new IllegalArgumentException("--json is only for status and members, and for commands on all groups");
         }
-        var nodes = clusterAt(at, environment).withCredentials(credentials);
+        var nodes = command.equals(PRINT_STATE)
+                ? Cluster.NONE
+                : clusterAt(at, environment).withCredentials(credentials);
         var cluster = group.map(nodes::withGroup).orElse(nodes);
         var usual = command.isReport() ? AdminCommands.STATUS_TIMEOUT : cluster.timeout();
         return new Call(

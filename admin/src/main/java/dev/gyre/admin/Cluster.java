@@ -23,6 +23,9 @@ public final class Cluster {
     /** Several elections fit into this time. */
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
 
+    /** The cluster of a command that calls no node. */
+    static final Cluster NONE = new Cluster(List.of(), ClientCredentials.NONE, DEFAULT_TIMEOUT, Optional.empty(), true);
+
     private final List<Address> addresses;
     private final ClientCredentials credentials;
     private final Duration timeout;

@@ -311,7 +311,8 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
 
     private <T> T startOnNode(String what, Supplier<T> start) {
         try {
-            return inspect(start).join();
+            // Without a timeout, because a machine may take long to open, and would then run without a handle.
+            return bridge.call(() -> Promise.of(new Outcome.Ok<>(start.get()))).join();
         } catch (CompletionException e) {
             var cause = Objects.requireNonNullElse(e.getCause(), e);
             throw cause instanceof IllegalArgumentException
@@ -360,8 +361,10 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      */
     public <T extends @Nullable Object> CompletableFuture<Indexed<T>> readIndexed(
             Function<? super S, ? extends T> reader) {
-        return bridge.call(() ->
-                        this.<T>readUntil(service.node().nowNanos() + ClientCore.DEFAULT_TIMEOUT.toNanos(), reader))
+        return bridge.call(
+                        () -> this.<T>readUntil(
+                                service.node().nowNanos() + ClientCore.DEFAULT_TIMEOUT.toNanos(), reader),
+                        ClientCore.DEFAULT_TIMEOUT)
                 .thenApply(Attempt::get);
     }
 
@@ -440,7 +443,7 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
     }
 
     private <T> CompletableFuture<T> inspect(Supplier<T> value) {
-        return bridge.call(() -> Promise.of(new Outcome.Ok<>(value.get())));
+        return bridge.call(() -> Promise.of(new Outcome.Ok<>(value.get())), ClientCore.DEFAULT_TIMEOUT);
     }
 
     /**

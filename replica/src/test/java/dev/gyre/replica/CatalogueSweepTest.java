@@ -31,7 +31,7 @@ class CatalogueSweepTest {
     @Sweep
     @Slow
     void groupIsFoundedOnceAndLeavesNothingBehind() {
-        Seeds.of(8, 300).forEachInParallel(seed -> {
+        Seeds.of(4, 300).forEachInParallel(seed -> {
             var tenants = new Tenants("added");
             Simulation.of(ReplicaProtocol.class, tenants::start)
                     .nodes(seed % 4 == 0 ? 5 : 3)
