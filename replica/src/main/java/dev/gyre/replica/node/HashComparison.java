@@ -10,7 +10,6 @@ import dev.gyre.raft.engine.Engine;
 import dev.gyre.raft.engine.State;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.state.Entry;
-import dev.gyre.replica.state.MachineStorage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,7 +62,6 @@ final class HashComparison {
     HashComparison(
             NodeContext<?, Runnable> node,
             Members members,
-            MachineStorage<?, ?, ?> storage,
             Engine engine,
             String group,
             int version,

@@ -127,8 +127,7 @@ public final class Member<C, R, S extends Machine<C, R>> {
         var name = "the machine of " + group + " in version " + program.version();
         applier = new Applier(raft, engine, storage, quota, hooks, name);
         var members = new Members(node, raft, json, address);
-        hashes = new HashComparison(
-                node, members, storage, engine, group, program.version(), settings.hashInterval(), meters);
+        hashes = new HashComparison(node, members, engine, group, program.version(), settings.hashInterval(), meters);
         // Drawn once, because the first entry of an attempt to lead may still be committed after a second attempt.
         long newGroup = node.random().nextLong(1, 1L << 53);
         leadership = new Leadership(
