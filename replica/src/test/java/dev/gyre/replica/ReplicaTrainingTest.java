@@ -106,7 +106,7 @@ class ReplicaTrainingTest {
     void anApplicationTrainsWithCommandsQueriesAndSnapshots() throws Exception {
         assertThat(train(false, 0, "1$KEY", "0", "base64:Nw=="))
                 .contains("has served 300 requests", "queried", "resumed from a snapshot")
-                .doesNotContain("started the application");
+                .doesNotContain("started the application", "submitted");
     }
 
     @Test

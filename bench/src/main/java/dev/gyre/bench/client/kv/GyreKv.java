@@ -33,7 +33,10 @@ record GyreKv(String name, String launcher, int keys) implements Contender {
     private static final int READ_BATCH = 250;
 
     /** The number of keys that are written at the same time to fill the store. */
-    private static final int FILL_WINDOW = 2_000;
+    private static final int FILL_WINDOW = 1_000;
+
+    /** A change of leader leaves the outcome of a write unknown. The fill is not measured, and may repeat it. */
+    private static final int FILL_ATTEMPTS = 5;
 
     /** Builds the launcher's class cache unless it is up to date, as a deployment does. */
     GyreKv prepare() throws IOException, InterruptedException {
@@ -88,9 +91,16 @@ record GyreKv(String name, String launcher, int keys) implements Contender {
                 if (open.size() == FILL_WINDOW) {
                     open.remove().join().orThrow();
                 }
-                open.add(client.ask(new KvMsg.Put(KeyLedger.name(key), ledger.fill(key)), TIMEOUT));
+                open.add(store(new KvMsg.Put(KeyLedger.name(key), ledger.fill(key)), FILL_ATTEMPTS));
             }
             open.forEach(outcome -> outcome.join().orThrow());
+        }
+
+        private CompletableFuture<Outcome<KvMsg>> store(KvMsg.Put put, int attempts) {
+            return client.call(put, TIMEOUT)
+                    .thenCompose(outcome -> outcome instanceof Outcome.Unknown && attempts > 1
+                            ? store(put, attempts - 1)
+                            : CompletableFuture.completedFuture(outcome));
         }
 
         @Override
