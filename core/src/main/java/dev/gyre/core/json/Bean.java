@@ -12,11 +12,13 @@ import dev.gyre.core.types.RecordShape;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,12 +26,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param fields the fields in the order in which Jackson assigns them
  * @param setters the setters that do more than assign their fields, by {@link Members.Member#key}
- * @param constructor the constructor that Jackson calls, if that is the canonical one of a record or has no parameters
+ * @param constructor the constructor that Jackson calls, if it can be called with the values of fields
+ * @param parameters the names of the fields that the constructor takes
  */
 record Bean(
         List<Members.Member> fields,
         Map<String, Method> setters,
-        @Nullable Constructor<?> constructor) {
+        @Nullable Constructor<?> constructor,
+        List<String> parameters) {
     private static final ClassValue<Optional<Bean>> ALL = new ClassValue<>() {
         @Override
         protected Optional<Bean> computeValue(Class<?> type) {
@@ -128,8 +132,10 @@ record Bean(
                 setters.put(field.key(), setter);
             }
         }
+        var parameters = type.isRecord() ? RecordShape.of(type).names() : parametersOf(reading, members);
         var fields = all.stream()
-                .sorted(Comparator.comparing((Members.Member field) -> field.jsonName() == null)
+                .sorted(Comparator.comparing((Members.Member field) -> !parameters.contains(field.name()))
+                        .thenComparing(field -> field.jsonName() == null)
                         .thenComparingInt(field -> ClassUtil.findSuperClasses(
                                         field.field().getDeclaringClass(), null, true)
                                 .size())
@@ -137,7 +143,24 @@ record Bean(
                                         field.field().getDeclaringClass().getDeclaredFields())
                                 .indexOf(field.field())))
                 .toList();
-        return Optional.of(new Bean(fields, setters, constructorOf(type, reading)));
+        return Optional.of(new Bean(fields, setters, constructorOf(type, reading, parameters), parameters));
+    }
+
+    /** Returns the fields behind those parameters of a creator that have the name and the type of one. */
+    private static List<String> parametersOf(BeanDeserializer reading, Members members) {
+        var names = new TreeMap<Integer, String>();
+        reading.creatorProperties().forEachRemaining(parameter -> {
+            var field = members.storedAs(parameter.getName());
+            if (field != null && field.type().equals(parameter.getType())) {
+                names.put(parameter.getCreatorIndex(), field.name());
+            }
+        });
+        return List.copyOf(names.values());
+    }
+
+    /** Returns this bean as it is filled without its setters, after a constructor without parameters. */
+    Bean assignedAfter(@Nullable Constructor<?> creation) {
+        return new Bean(fields, Collections.emptyMap(), creation, List.of());
     }
 
     /** The getter of a collection may return a copy or a view. Any other could convert its value. */
@@ -149,7 +172,8 @@ record Bean(
                         && type.getContentType().equals(written.getType().getContentType()));
     }
 
-    private static @Nullable Constructor<?> constructorOf(Class<?> type, BeanDeserializer reading) {
+    private static @Nullable Constructor<?> constructorOf(
+            Class<?> type, BeanDeserializer reading, List<String> parameters) {
         var instantiator = reading.getValueInstantiator();
         var creator = instantiator.canCreateFromObjectWith()
                 ? instantiator.getWithArgsCreator()
@@ -164,7 +188,7 @@ record Bean(
                 ? constructor.equals(RecordShape.of(type).constructor())
                         && Members.of(type).transients().stream()
                                 .noneMatch(part -> ShapeFinder.replacesNull(part.type()))
-                : constructor.getParameterCount() == 0;
+                : constructor.getParameterCount() == parameters.size();
         return isUsable ? constructor : null;
     }
 }

@@ -2,7 +2,6 @@ package dev.gyre.core.json;
 
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.gyre.core.types.Immutability;
-import dev.gyre.core.types.RecordShape;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
@@ -16,7 +15,7 @@ final class BeanLayout extends Layout {
     /**
      * One field.
      *
-     * @param parameter its index in the constructor of a record
+     * @param parameter its index in the constructor, or -1
      * @param setter a setter that has to be called
      */
     private record Property(
@@ -31,6 +30,10 @@ final class BeanLayout extends Layout {
     private final Class<?> type;
     private final boolean isRecord;
     private final Property[] properties;
+
+    /** The first properties, which the constructor takes. */
+    private final Property[] parameters;
+
     private final Constructor<?> constructor;
     private final boolean hasComputingConstructor;
     private final boolean hasSetters;
@@ -43,7 +46,9 @@ final class BeanLayout extends Layout {
         this.type = type;
         isRecord = type.isRecord();
         constructor = Objects.requireNonNull(bean.constructor());
-        hasComputingConstructor = Bean.hasComputingConstructor(type);
+        hasComputingConstructor = isRecord
+                ? Bean.hasComputingConstructor(type)
+                : !bean.parameters().isEmpty();
         hasSetters = !bean.setters().isEmpty();
         defaults = Arrays.stream(constructor.getParameterTypes())
                 .map(parameter -> parameter.isPrimitive() ? ClassUtil.defaultValue(parameter) : null)
@@ -56,10 +61,13 @@ final class BeanLayout extends Layout {
                     slots.get(i),
                     form.children().get(i),
                     Digest.ofText(field.key()),
-                    isRecord ? RecordShape.of(type).names().indexOf(field.name()) : -1,
+                    bean.parameters().indexOf(field.name()),
                     bean.setters().get(field.key()),
                     FieldSurvey.qualifiedName(type, field));
         }
+        parameters = Arrays.stream(properties)
+                .filter(property -> property.parameter >= 0)
+                .toArray(Property[]::new);
     }
 
     @Override
@@ -78,7 +86,7 @@ final class BeanLayout extends Layout {
                 writer.nulls.add(property.qualifiedName);
             }
         }
-        if (hasComputingConstructor && writer.mutableObjects() == mutableObjects) {
+        if (hasComputingConstructor && !hasSetters && writer.mutableObjects() == mutableObjects) {
             requireSameAfterConstruction(value);
         } else if (hasComputingConstructor || hasSetters) {
             writer.suspect(type.getName()); // that code must not be given the state's own mutable objects
@@ -87,13 +95,13 @@ final class BeanLayout extends Layout {
     }
 
     @SuppressWarnings("ReferenceEquality") // a shortcut
-    private void requireSameAfterConstruction(Object record) throws IOException {
+    private void requireSameAfterConstruction(Object value) throws IOException {
         var arguments = defaults.clone();
-        for (var property : properties) {
-            arguments[property.parameter] = property.member.get(record);
+        for (var property : parameters) {
+            arguments[property.parameter] = property.member.get(value);
         }
         var copy = Creation.construct(constructor, arguments);
-        for (var property : properties) {
+        for (var property : parameters) {
             var given = arguments[property.parameter];
             var kept = property.member.get(copy);
             boolean isSame = given == kept
@@ -108,33 +116,53 @@ final class BeanLayout extends Layout {
 
     @Override
     Object read(BinaryReader reader) throws IOException {
-        if (isRecord) {
-            var arguments = defaults.clone();
-            for (var property : properties) {
-                arguments[property.parameter] = reader.read();
-            }
-            return Creation.construct(constructor, arguments);
+        int sharedObjects = reader.sharedObjects();
+        var arguments = defaults.clone();
+        for (var property : parameters) {
+            arguments[property.parameter] = reader.read();
         }
-        var object = Creation.construct(constructor, defaults);
+        var object = Creation.construct(constructor, arguments);
+        if (isRecord) {
+            return object;
+        }
         for (var property : properties) {
-            int sharedObjects = reader.sharedObjects();
-            var value = reader.read();
-            if (property.setter != null && value != null) {
-                call(property.setter, object, value);
-                if (reader.sharedObjects() == sharedObjects && mayStay(property.member.get(object), value)) {
-                    continue;
-                }
+            if (property.parameter >= 0) {
+                correct(object, property, arguments[property.parameter], reader.sharedObjects() != sharedObjects);
+            } else {
+                assign(object, property, reader);
             }
-            property.member.set(object, value);
         }
         return object;
     }
 
-    /** A setter's own copy of a container stays if it is exact, because a transient field may refer to it. */
-    private static boolean mayStay(@Nullable Object assigned, Object value) {
-        return Immutability.is(value.getClass())
-                || (ClassUtil.classOf(assigned) == value.getClass()
-                        && Comparison.between(value, assigned).isEmpty());
+    private void assign(Object object, Property property, BinaryReader reader) throws IOException {
+        int sharedObjects = reader.sharedObjects();
+        var value = reader.read();
+        if (property.setter == null || value == null) {
+            property.member.set(object, value);
+        } else {
+            call(property.setter, object, value);
+            correct(object, property, value, reader.sharedObjects() != sharedObjects);
+        }
+    }
+
+    /**
+     * Overwrites what a setter or a constructor has made of a value, where a {@link ShapeReader} would. An exact copy stays,
+     * because a transient field may refer to it.
+     */
+    @SuppressWarnings("ReferenceEquality") // a shortcut
+    private static void correct(Object object, Property property, @Nullable Object value, boolean isShared) {
+        var assigned = property.member.get(object);
+        boolean mayStay = assigned == value
+                || (value != null
+                        && !property.child.isHidden()
+                        && (Immutability.is(value.getClass())
+                                || (!isShared
+                                        && ClassUtil.classOf(assigned) == value.getClass()
+                                        && Comparison.between(value, assigned).isEmpty())));
+        if (!mayStay) {
+            property.member.set(object, value);
+        }
     }
 
     private void call(Method setter, Object object, Object value) {

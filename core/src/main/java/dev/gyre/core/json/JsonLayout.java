@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The layout of any value that has no other, such as one with a serializer or a creator of its own. It is left to Jackson, and is
+ * The layout of any value that has no other, such as one with a serializer of its own. It is left to Jackson, and is
  * read back at once to prove that it survives.
  */
 final class JsonLayout extends Layout {

@@ -10,7 +10,6 @@ import dev.gyre.core.types.Presence;
 import dev.gyre.core.types.RecordShape;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -191,14 +190,14 @@ final class Layouts {
     private Optional<Layout> ofBean(Slot slot, Class<?> type, Bean found, boolean isImplied) {
         var bean = switch (catalog.creationOf(type)) {
             case BY_JACKSON -> found;
-            case WITHOUT_SETTERS -> new Bean(found.fields(), Collections.emptyMap(), found.constructor());
-            case WITHOUT_CONSTRUCTOR -> new Bean(found.fields(), Collections.emptyMap(), Creation.allocator(type));
+            case WITHOUT_SETTERS -> found.assignedAfter(found.constructor());
+            case WITHOUT_CONSTRUCTOR -> found.assignedAfter(Creation.allocator(type));
         };
         var constructor = bean.constructor();
         if (constructor == null) {
             return Optional.empty();
         }
-        if (!type.isRecord()) {
+        if (bean.parameters().isEmpty()) {
             var unused = Creation.construct(constructor, new Object[0]); // it must not fail only at a restore
         }
         var owner = ShapeReader.narrow(slot.type, type);

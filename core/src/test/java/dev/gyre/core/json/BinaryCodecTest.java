@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.gyre.core.codec.EncodedState;
 import dev.gyre.core.codec.Json;
@@ -42,6 +43,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -254,7 +256,7 @@ class BinaryCodecTest {
                 holder -> holder.any.put("a", new Named(null)),
                 holder -> holder.any.put(1L, "a"),
                 holder -> holder.any.put(null, "a"),
-                holder -> holder.any.put("a", new java.util.concurrent.LinkedBlockingQueue<>(3)),
+                holder -> holder.any.put("a", new LinkedBlockingQueue<>(3)),
                 holder -> {
                     holder.lists.add(new ArrayList<>(List.of(1)));
                     holder.lists.add(new ArrayList<>(List.of(2)));
@@ -270,6 +272,38 @@ class BinaryCodecTest {
                     .isInstanceOfAny(IOException.class, IllegalArgumentException.class);
             assertThat(before.difference(StateImage.of(holder))).isEmpty();
         }
+    }
+
+    static final class Priced {
+        public String note = "";
+        public final long cents;
+        public final List<String> tags;
+        final transient long doubled;
+
+        @JsonCreator
+        Priced(@JsonProperty("tags") List<String> tags, @JsonProperty("cents") long cents) {
+            this.cents = cents;
+            this.tags = new ArrayList<>(tags);
+            doubled = 2 * cents;
+        }
+    }
+
+    record Prices(List<Priced> all, List<List<String>> tags) {}
+
+    @ParameterizedTest
+    @EnumSource
+    void classWithACreatorIsStoredByItsFields(Route route) throws IOException {
+        var codec =
+                StateCodec.of(Prices.class, new Prices(List.of(), List.of())).asObjectCodec();
+        var priced = new Priced(List.of("a"), 4);
+        priced.note = "b";
+        var state = new Prices(List.of(priced), List.of(priced.tags));
+
+        var restored = codec.decode(route.encode(codec, state));
+
+        assertThat(codec.encodeBinary(state).obstacle()).isEmpty();
+        assertThat(restored.all.getFirst()).usingRecursiveComparison().isEqualTo(priced);
+        assertThat(restored.all.getFirst().tags).isSameAs(restored.tags.getFirst());
     }
 
     static final class Locked {

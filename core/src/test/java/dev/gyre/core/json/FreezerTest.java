@@ -3,10 +3,12 @@ package dev.gyre.core.json;
 import static dev.gyre.core.json.BinaryCodecTest.codecOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import dev.gyre.core.collect.FreezableMap;
 import dev.gyre.core.collect.FreezableSortedMap;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Sweep;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -92,7 +94,7 @@ class FreezerTest {
             shop.nested.computeIfAbsent("k" + i, key -> new FreezableMap<>()).put("x", 1L);
         }
         var size = codec.summarize(shop).size();
-        var threads = (com.sun.management.ThreadMXBean) java.lang.management.ManagementFactory.getThreadMXBean();
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long least = Long.MAX_VALUE;
         for (int i = 0; i < 3; i++) {
             long before = threads.getCurrentThreadAllocatedBytes();
