@@ -2,7 +2,6 @@ package dev.gyre.core.codec;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -20,15 +19,6 @@ public interface ObjectCodec<S> {
      * @throws IOException if the state cannot be written, cannot be read back, or comes back changed
      */
     byte[] encode(S object) throws IOException;
-
-    /**
-     * Writes the snapshot of an object without verifying it or holding it in memory, for example to measure it.
-     *
-     * @param streams supplies an empty stream; it is called again if a deeply nested object needs a second attempt
-     * @return the stream that holds the JSON, closed
-     * @throws IllegalArgumentException if the object cannot be written
-     */
-    <O extends OutputStream> O write(S object, Supplier<O> streams);
 
     /**
      * Returns a new object with the state of a snapshot and the settings of the factory, which it calls once.

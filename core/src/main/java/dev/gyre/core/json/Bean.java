@@ -28,12 +28,14 @@ import org.jspecify.annotations.Nullable;
  * @param setters the setters that do more than assign their fields, by {@link Members.Member#key}
  * @param constructor the constructor that Jackson calls, if it can be called with the values of fields
  * @param parameters the names of the fields that the constructor takes
+ * @param takesOnlySettings whether there is no such constructor, but Jackson creates an instance without any of its state
  */
 record Bean(
         List<Members.Member> fields,
         Map<String, Method> setters,
         @Nullable Constructor<?> constructor,
-        List<String> parameters) {
+        List<String> parameters,
+        boolean takesOnlySettings) {
     private static final ClassValue<Optional<Bean>> ALL = new ClassValue<>() {
         @Override
         protected Optional<Bean> computeValue(Class<?> type) {
@@ -115,8 +117,11 @@ record Bean(
         for (var written : writtenProperties(type)) {
             var read = reading.findProperty(written.getName());
             var field = members.storedAs(written.getName());
-            if (read == null) {
-                continue;
+            if (read == null
+                    || (field != null
+                            && field.jsonName() == null
+                            && field.field().equals(read.getMember().getMember()))) {
+                continue; // the JSON has only a result of a getter, or a duplicate of a hidden field
             }
             if (field == null || field.jsonName() == null || !hasJsonOfField(written, field)) {
                 return Optional.empty();
@@ -143,7 +148,26 @@ record Bean(
                                         field.field().getDeclaringClass().getDeclaredFields())
                                 .indexOf(field.field())))
                 .toList();
-        return Optional.of(new Bean(fields, setters, constructorOf(type, reading, parameters), parameters));
+        var constructor = constructorOf(type, reading, parameters);
+        return Optional.of(new Bean(
+                fields,
+                setters,
+                constructor,
+                parameters,
+                constructor == null && !type.isRecord() && takesOnlySettings(reading, members)));
+    }
+
+    private static boolean takesOnlySettings(BeanDeserializer reading, Members members) {
+        List<String> names = new ArrayList<>();
+        reading.creatorProperties().forEachRemaining(parameter -> names.add(parameter.getName()));
+        return !names.isEmpty() && names.stream().allMatch(name -> members.storedAs(name) == null);
+    }
+
+    /** Creates an instance from the values of the {@link #parameters}. */
+    Object create(Class<?> type, @Nullable Object[] arguments) {
+        return constructor != null
+                ? Creation.construct(constructor, arguments)
+                : Json.MAPPER.convertValue(Json.MAPPER.createObjectNode(), type);
     }
 
     /** Returns the fields behind those parameters of a creator that have the name and the type of one. */
@@ -160,7 +184,7 @@ record Bean(
 
     /** Returns this bean as it is filled without its setters, after a constructor without parameters. */
     Bean assignedAfter(@Nullable Constructor<?> creation) {
-        return new Bean(fields, Collections.emptyMap(), creation, List.of());
+        return new Bean(fields, Collections.emptyMap(), creation, List.of(), false);
     }
 
     /** The getter of a collection may return a copy or a view. Any other could convert its value. */

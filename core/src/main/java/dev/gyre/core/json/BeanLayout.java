@@ -3,11 +3,11 @@ package dev.gyre.core.json;
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.gyre.core.types.Immutability;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The layout of a {@link Bean}. */
@@ -34,7 +34,7 @@ final class BeanLayout extends Layout {
     /** The first properties, which the constructor takes. */
     private final Property[] parameters;
 
-    private final Constructor<?> constructor;
+    private final Bean bean;
     private final boolean hasComputingConstructor;
     private final boolean hasSetters;
 
@@ -45,12 +45,13 @@ final class BeanLayout extends Layout {
         super(form, !type.isRecord() && Members.of(type).hasIdentity());
         this.type = type;
         isRecord = type.isRecord();
-        constructor = Objects.requireNonNull(bean.constructor());
+        this.bean = bean;
         hasComputingConstructor = isRecord
                 ? Bean.hasComputingConstructor(type)
                 : !bean.parameters().isEmpty();
         hasSetters = !bean.setters().isEmpty();
-        defaults = Arrays.stream(constructor.getParameterTypes())
+        defaults = Optional.ofNullable(bean.constructor()).stream()
+                .flatMap(constructor -> Arrays.stream(constructor.getParameterTypes()))
                 .map(parameter -> parameter.isPrimitive() ? ClassUtil.defaultValue(parameter) : null)
                 .toArray();
         properties = new Property[slots.size()];
@@ -100,7 +101,7 @@ final class BeanLayout extends Layout {
         for (var property : parameters) {
             arguments[property.parameter] = property.member.get(value);
         }
-        var copy = Creation.construct(constructor, arguments);
+        var copy = bean.create(type, arguments);
         for (var property : parameters) {
             var given = arguments[property.parameter];
             var kept = property.member.get(copy);
@@ -121,7 +122,7 @@ final class BeanLayout extends Layout {
         for (var property : parameters) {
             arguments[property.parameter] = reader.read();
         }
-        var object = Creation.construct(constructor, arguments);
+        var object = bean.create(type, arguments);
         if (isRecord) {
             return object;
         }

@@ -193,12 +193,11 @@ final class Layouts {
             case WITHOUT_SETTERS -> found.assignedAfter(found.constructor());
             case WITHOUT_CONSTRUCTOR -> found.assignedAfter(Creation.allocator(type));
         };
-        var constructor = bean.constructor();
-        if (constructor == null) {
+        if (bean.constructor() == null && !bean.takesOnlySettings()) {
             return Optional.empty();
         }
         if (bean.parameters().isEmpty()) {
-            var unused = Creation.construct(constructor, new Object[0]); // it must not fail only at a restore
+            var unused = bean.create(type, new Object[0]); // it must not fail only at a restore
         }
         var owner = ShapeReader.narrow(slot.type, type);
         List<Slot> fields = new ArrayList<>();

@@ -45,11 +45,6 @@ abstract class RootCodec<S, R> implements ObjectCodec<S> {
     }
 
     @Override
-    public <O extends OutputStream> O write(S object, Supplier<O> streams) {
-        return codec().writeSnapshot(rootOf(object), streams);
-    }
-
-    @Override
     public EncodedState encodeBinary(S object) throws IOException {
         try {
             return codec().encodeBinary(rootOf(object));

@@ -306,6 +306,34 @@ class BinaryCodecTest {
         assertThat(restored.all.getFirst().tags).isSameAs(restored.tags.getFirst());
     }
 
+    static final class Configured {
+        final transient @Nullable String region;
+        private final List<String> names = new ArrayList<>();
+        long total;
+
+        @JsonCreator
+        Configured(@JsonProperty("setting") @Nullable String setting) {
+            region = setting;
+        }
+
+        public List<String> getNames() {
+            return Collections.synchronizedList(names);
+        }
+    }
+
+    @Test
+    void machineWhoseCreatorTakesOnlySettingsHasABinaryEncoding() throws IOException {
+        var codec = codecOf(() -> new Configured("eu"));
+        var machine = new Configured("eu");
+        machine.total = 5;
+        machine.getNames().add("a");
+
+        assertThat(codec.encodeBinary(machine).obstacle()).isEmpty();
+        assertThat(codec.decode(Route.BINARY.encode(codec, machine)))
+                .usingRecursiveComparison()
+                .isEqualTo(machine);
+    }
+
     static final class Locked {
         final ReentrantLock lock = new ReentrantLock();
     }
