@@ -93,8 +93,9 @@ final class Applier {
             }
             if (!hooks.equals(SimulationHooks.NONE)
                     && result.get().summary().failure().isEmpty()) {
-                // An earlier process may have applied the call that has been refused since.
-                var history = name
+                // An earlier process may have applied the call that has been refused since, or have run a
+                // deleted group of the same name.
+                var history = name + " (group " + result.get().summary().group() + ")"
                         + machine.lastRefused().map(call -> " without " + call).orElse("");
                 storage.comparable().ifPresent(state -> hooks.applied(history, index, state));
             }
