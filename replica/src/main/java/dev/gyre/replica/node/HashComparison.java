@@ -103,7 +103,7 @@ final class HashComparison {
         // A member ignores the hashes of other versions, which keeps those of different methods apart too.
         int kind = hash.method() == State.Hash.FIRST_METHOD ? version : -version;
         var report = new ReplicaProtocol.StateHash(index, kind, hash.value());
-        hooks.applied(name, index, hash.value());
+        hooks.applied(name + " (group " + engine.groupNumber() + ")", index, hash.value());
         own.put(index, report);
         if (own.size() > RETAINED_HASHES) {
             own.pollFirstEntry();
