@@ -1,5 +1,8 @@
 package dev.gyre.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.gyre.core.NodeContext;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.net.NetSettings;
 import dev.gyre.raft.replicated.Growth;
@@ -8,12 +11,14 @@ import dev.gyre.testsupport.ReleaseCheck;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -118,6 +123,34 @@ class MemoryBudgetTest {
             }
             return Long.toString(published);
         }
+    }
+
+    @Test
+    void eventsAreDiscardedToFitTheShareOfTheNode() {
+        var spec = ReplicaSpec.of(Publisher.class, Publisher::new);
+        Script.run(1, node -> new ReplicaService<>(withMemory(node, 8 << 20), spec), script -> {
+            var client = script.client(spec);
+            for (int round = 0; round < 6; round++) {
+                script.get(
+                        () -> client.submit(1_000), published -> {}); // in all, less than half of the history of 4 MiB
+            }
+            script.call(
+                    () -> client.watch("", 0, event -> false),
+                    outcome -> assertThat(Script.definiteError(outcome).code())
+                            .isEqualTo(ReplicaProtocol.EVENTS_DISCARDED));
+        });
+    }
+
+    @SuppressWarnings("unchecked") // The casts repeat the signatures of NodeContext.
+    private static <M, S> NodeContext<M, S> withMemory(NodeContext<M, S> node, long bytes) {
+        return (NodeContext<M, S>) Proxy.newProxyInstance(
+                NodeContext.class.getClassLoader(), new Class<?>[] {NodeContext.class}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("embed")) {
+                        arguments[1] = ((Function<NodeContext<M, S>, ?>) arguments[1])
+                                .<NodeContext<M, S>>compose(part -> withMemory(part, bytes));
+                    }
+                    return method.getName().equals("memoryBytes") ? bytes : method.invoke(node, arguments);
+                });
     }
 
     @ReleaseCheck

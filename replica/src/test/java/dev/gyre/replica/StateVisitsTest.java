@@ -113,6 +113,11 @@ class StateVisitsTest {
             assertThat(probe.elsewhere)
                     .as("one pass, and perhaps reading it back")
                     .hasValueBetween(size, 2 * size);
+
+            // A restart repeats the log since the snapshot, which must not grow to twice the size of a large state.
+            long first = status.get().snapshotIndex();
+            replica.submit(new Fill(0, "x".repeat(800_000))).join();
+            await().until(() -> status.get().snapshotIndex() > first);
         }
     }
 }

@@ -234,6 +234,7 @@ public final class Engine implements StateAdmin {
                 () -> quota.mayScan() || isLong.getAsBoolean(),
                 counted,
                 result -> {
+                    persistence.applied();
                     surveys.changed();
                     then.accept(result);
                 });

@@ -49,6 +49,12 @@ final class Persistence {
     private final StateQuota quota;
     private final Runnable onHaltedCheckpoint;
     private final long recoveredIndex;
+    private final long minDueBytes;
+
+    /** The bytes of the commands since the last snapshot began, and the number at which the next may be due. */
+    private long unsavedBytes;
+
+    private long dueBytes;
 
     /** The index up to which Raft has delivered the log. Tasks that are submitted now see a state that includes it. */
     private long deliveredIndex;
@@ -89,6 +95,7 @@ final class Persistence {
         this.images = images;
         this.turns = turns;
         this.quota = quota;
+        minDueBytes = raft.internals().options().settings().compaction().snapshotAfterBytes();
         recoveredIndex = holder.recover();
         deliveredIndex = recoveredIndex;
         switch (holder.state()) {
@@ -155,6 +162,23 @@ final class Persistence {
                 isCommitScheduled = false;
                 commit();
             });
+        }
+    }
+
+    /**
+     * Takes note of the result of an entry. Raft lets the log grow to twice the size of the snapshot, and a restart would
+     * spend most of its time repeating that. So a large state whose snapshots cost no pause takes them sooner.
+     */
+    void applied() {
+        if (isOnDisk()) {
+            return;
+        }
+        unsavedBytes += quota.takeCommandBytes();
+        if (unsavedBytes > dueBytes && quota.isTracked() && quota.isLarge() && snapshot.isDone()) {
+            dueBytes = Math.max(minDueBytes, raft.status().core().snapshot().sizeBytes() / 2);
+            if (unsavedBytes > dueBytes) {
+                takeSnapshot();
+            }
         }
     }
 
@@ -304,6 +328,8 @@ final class Persistence {
 
     /** Returns a promise of whether Raft has been given a snapshot. It does not fail. */
     private Promise<Boolean> encodeSnapshot(Optional<String> follower) {
+        unsavedBytes = 0;
+        dueBytes = 0;
         long generation = rollbacks;
         // A checkpoint that throws in Raft's writer would stop the node, and a restore in progress needs the heap.
         var image = images.encode(

@@ -81,6 +81,7 @@ public final class StateQuota {
     /** The bytes that each byte of a command has added between the last two measurements. */
     private double observedGrowth;
 
+    private long commandBytes;
     private long trialBytes;
     private long restNanos;
     private long lastMeasuringNanos;
@@ -187,6 +188,19 @@ public final class StateQuota {
     /** Accounts for commands that have been applied. */
     public void applied(int commands, long bytes) {
         appliedBytes += bytes + (long) commands * COMMAND_OVERHEAD_BYTES;
+        commandBytes += bytes;
+    }
+
+    /** Returns the bytes of the commands that have been applied since the last call. */
+    long takeCommandBytes() {
+        long bytes = commandBytes;
+        commandBytes = 0;
+        return bytes;
+    }
+
+    /** Returns whether the state tracks its size, as one does that freezes in constant time. */
+    boolean isTracked() {
+        return isTracked;
     }
 
     /** Returns whether the commands since the last measurement may have filled the remaining room. */
