@@ -88,22 +88,23 @@ final class HashComparison {
     /** Hashes the state after the entry at {@code index}, which has just been passed to the engine. */
     void compute(long index) {
         long startNanos = node.nowNanos();
+        var history = name + " (group " + engine.groupNumber() + ")";
         engine.hash(index).whenDone(outcome -> {
             if (outcome instanceof Outcome.Failed<Optional<State.Hash>>(var error)) {
                 failure = Optional.of(error.problem());
             } else if (outcome.orThrow().isPresent()) {
                 lastDuration = Duration.ofNanos(node.nowNanos() - startNanos);
                 failure = Optional.empty();
-                computed(index, outcome.orThrow().get());
+                computed(history, index, outcome.orThrow().get());
             }
         });
     }
 
-    private void computed(long index, State.Hash hash) {
+    private void computed(String history, long index, State.Hash hash) {
         // A member ignores the hashes of other versions, which keeps those of different methods apart too.
         int kind = hash.method() == State.Hash.FIRST_METHOD ? version : -version;
         var report = new ReplicaProtocol.StateHash(index, kind, hash.value());
-        hooks.applied(name + " (group " + engine.groupNumber() + ")", index, hash.value());
+        hooks.applied(history, index, hash.value());
         own.put(index, report);
         if (own.size() > RETAINED_HASHES) {
             own.pollFirstEntry();
