@@ -6,6 +6,7 @@ import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.host.NetworkHost;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.stream.control.ControlSettings;
+import dev.gyre.stream.graph.TrainingPlan;
 import dev.gyre.stream.node.Deployment;
 import dev.gyre.stream.node.JobFlags;
 import dev.gyre.stream.node.JobMessage;
@@ -73,7 +74,7 @@ final class ClusterLaunch {
         job.checkInitialValues();
         job.warnOfSnapshotsInMemory(Optional.empty());
         var nodeSettings = new JobNodeSettings(
-                job.plan(),
+                isTraining() ? TrainingPlan.of(job.plan()) : job.plan(),
                 job.types(),
                 control(),
                 settings.timing,

@@ -488,6 +488,9 @@ public final class LocalJob implements JobHandle, AutoCloseable {
         job.autoscaler().ifPresent(autoscaler -> checkBounds(job, autoscaler, settings));
         checkSources(job);
         boolean isInBucket = isInBucket(job);
+        if (!isInBucket) {
+            new LocalFolders(settings.data, settings.snapshots).requireLogOfSnapshots(job.name());
+        }
         // With an earlier run, only the control log tells what is needed.
         if (!isInBucket && settings.data.filter(Files::exists).isEmpty()) {
             refusalOfFirstStart(job, job.readableSavepoint()).ifPresent(refusal -> {

@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A short sorted list of cells: a small map, or a page of a large one. */
-final class Cells {
+final class Cells implements SortedCells {
     /** The limits of a page. It is read and written as a whole, and each key group has a few in its cache. */
     private static final int MAX_CELLS = 64;
 
@@ -16,9 +16,16 @@ final class Cells {
 
     private final Comparator<Object> order;
     private final List<Cell> cells = new ArrayList<>(2);
+    private final int minCells;
     private long bytes;
 
     Cells(Comparator<Object> order) {
+        this(order, 1);
+    }
+
+    /** Creates a list that has room for {@code minCells} cells of any size. */
+    Cells(Comparator<Object> order, int minCells) {
+        this.minCells = minCells;
         this.order = order;
     }
 
@@ -26,7 +33,8 @@ final class Cells {
         return cells.size();
     }
 
-    long heapBytes() {
+    @Override
+    public long heapBytes() {
         return Cell.heapBytes(cells.size(), bytes);
     }
 
@@ -56,8 +64,8 @@ final class Cells {
         return index >= 0 && index < cells.size() ? cells.get(index) : null;
     }
 
-    /** Returns the nearest cell in one direction, or the first in that direction if {@code from} is null. */
-    @Nullable Cell seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
+    @Override
+    public @Nullable Cell seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
         if (from == null) {
             return at(isAscending ? 0 : cells.size() - 1);
         }
@@ -68,8 +76,8 @@ final class Cells {
         return at(isInclusive ? index : isAscending ? index + 1 : index - 1);
     }
 
-    /** Adds or replaces a cell, and returns whether its key is new. */
-    boolean put(Cell cell) {
+    @Override
+    public boolean put(Cell cell) {
         int index = search(cell.sortKey);
         if (index < 0) {
             cells.add(~index, cell);
@@ -86,8 +94,8 @@ final class Cells {
         bytes += cell.bytes.length;
     }
 
-    /** Removes a cell, and returns whether there was one. */
-    boolean remove(Object sortKey) {
+    @Override
+    public boolean remove(Object sortKey) {
         int index = search(sortKey);
         if (index >= 0) {
             bytes -= cells.remove(index).bytes.length;
@@ -96,12 +104,12 @@ final class Cells {
     }
 
     boolean isOversize() {
-        return cells.size() > MAX_CELLS || (bytes > MAX_BYTES && cells.size() > 1);
+        return cells.size() > MAX_CELLS || (bytes > MAX_BYTES && cells.size() > minCells);
     }
 
     /** Removes and returns the upper half, or only {@code added} if that is the last, so that ascending keys fill pages. */
     Cells split(Cell added) {
-        var upper = new Cells(order);
+        var upper = new Cells(order, minCells);
         var moved = cells.subList(cells.getLast().equals(added) ? cells.size() - 1 : cells.size() / 2, cells.size());
         moved.forEach(upper::append);
         moved.clear();
@@ -109,7 +117,7 @@ final class Cells {
         return upper;
     }
 
-    void writeTo(BytesOut row) {
-        cells.forEach(cell -> RowsReference.writeItem(false, cell.bytes, row));
+    void writeTo(BytesOut row, boolean isInternal) {
+        cells.forEach(cell -> RowsReference.writeItem(isInternal, cell.bytes, row));
     }
 }

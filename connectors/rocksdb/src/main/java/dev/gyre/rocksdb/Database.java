@@ -7,12 +7,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -246,14 +248,32 @@ final class Database implements AutoCloseable {
 
     /** Visits the key and the value of each row of a range, in the order of the keys. It does not see later writes. */
     void scan(long range, BiConsumer<byte[], byte[]> visitor) {
+        scan(range, new byte[0], (key, value) -> {
+            visitor.accept(key, value);
+            return true;
+        });
+    }
+
+    /**
+     * Visits the rows of a range from a position on, until the visitor returns false.
+     *
+     * @param from a key without its range; empty for the first row
+     * @return the position of the next row, or null if there is none
+     */
+    byte @Nullable [] scan(long range, byte[] from, BiPredicate<byte[], byte[]> visitor) {
         check();
         try (var end = new Slice(firstKey(range + 1));
                 var options = new ReadOptions().setIterateUpperBound(end).setFillCache(false);
                 var rows = rocks.newIterator(options)) {
-            for (rows.seek(firstKey(range)); rows.isValid(); rows.next()) {
-                visitor.accept(rows.key(), rows.value());
+            rows.seek(ByteBuffer.allocate(RANGE_BYTES + from.length)
+                    .putLong(range)
+                    .put(from)
+                    .array());
+            for (boolean wantsMore = true; wantsMore && rows.isValid(); rows.next()) {
+                wantsMore = visitor.test(rows.key(), rows.value());
             }
             rows.status();
+            return rows.isValid() ? Arrays.copyOfRange(rows.key(), RANGE_BYTES, rows.key().length) : null;
         } catch (RocksDBException e) {
             throw failed(e);
         }

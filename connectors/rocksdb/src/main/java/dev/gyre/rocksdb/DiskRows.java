@@ -3,8 +3,6 @@ package dev.gyre.rocksdb;
 import static dev.gyre.stream.rows.RowsReference.RANGE_BYTES;
 
 import dev.gyre.stream.api.PermanentFailure;
-import dev.gyre.stream.codec.BytesIn;
-import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.exchange.KeyHash;
@@ -13,15 +11,18 @@ import dev.gyre.stream.rows.Preamble;
 import dev.gyre.stream.rows.RowsReference;
 import dev.gyre.stream.state.GroupState;
 import dev.gyre.stream.state.KeyLoader;
+import dev.gyre.stream.state.KeyScan;
 import dev.gyre.stream.state.NonInlinedCall;
 import dev.gyre.stream.state.ObservedTypes;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,6 +56,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState {
 
     private @Nullable Preamble preamble;
     private int preambleVersion;
+    private @Nullable RowRewriter rewriter;
 
     /** The bytes that were written back in order to observe their types, and count towards the next checkpoint. */
     private long unreportedBytes;
@@ -216,6 +218,26 @@ abstract class DiskRows<R extends KeyRow> implements GroupState {
         cache.database().scan(range, (key, value) -> visitor.accept(codec.decode(key, RANGE_BYTES), value));
     }
 
+    /** Begins a pass over the keys that have a row. */
+    public final KeyScan scanKeys() {
+        writeBack();
+        return new KeyScan() {
+            private byte @Nullable [] position = {};
+            private int left;
+
+            @Override
+            public boolean next(int max, ObjIntConsumer<Object> action) {
+                left = max;
+                position = cache.database().scan(range, Objects.requireNonNull(position), (rowKey, value) -> {
+                    var key = codec.decode(rowKey, RANGE_BYTES);
+                    action.accept(key, KeyHash.of(key));
+                    return --left > 0;
+                });
+                return position != null;
+            }
+        };
+    }
+
     /** Notes that the state of a key has changed. */
     final void noteChange(Object key, int hash) {
         if (lowestKey == null || Integer.compareUnsigned(hash, lowestHash) < 0) {
@@ -271,7 +293,10 @@ abstract class DiskRows<R extends KeyRow> implements GroupState {
     }
 
     private static void expand(RowsReference rows, Preamble around, Database database, ValueWriter out) {
-        long found = rows.expand(around, database::scan, out);
+        requireKeys(rows.expand(around, database::scan, out), rows);
+    }
+
+    static void requireKeys(long found, RowsReference rows) {
         if (found != rows.keys()) {
             throw new PermanentFailure(
                     "keyed state",
@@ -306,7 +331,7 @@ abstract class DiskRows<R extends KeyRow> implements GroupState {
 
     /**
      * Makes this empty instance continue with the rows of a reference, if they have the present form. If a type or a
-     * column has changed, it reads them as it would any section.
+     * column has changed, {@link #readMore} has to rewrite them.
      *
      * @param in is positioned after the reference's marker
      * @param reader applies a section to this instance
@@ -315,17 +340,29 @@ abstract class DiskRows<R extends KeyRow> implements GroupState {
         var reference = RowsReference.read(in);
         var image = cache.imageOf(reference);
         var stored = image.preambleOf(reference);
-        if (codec.resume(stored, image.trustsCodecs) && hasColumnsOf(stored)) {
+        if (image.isAdopted && codec.resume(stored, image.trust.trustsCodecs()) && hasLayoutOf(stored)) {
             attach(reference, image);
-            return;
+        } else {
+            rewriter = new RowRewriter(reference, image, codec.types, reader);
         }
-        var bytes = new BytesOut();
-        expand(reference, stored, image.database, new ValueWriter(codec.types, bytes, "a key group"));
-        reader.accept(new ValueReader(codec.types, new BytesIn(bytes.toBytes(), "the rows of a key group")));
     }
 
-    /** Returns whether stored rows number their columns as this instance does. */
-    abstract boolean hasColumnsOf(Preamble stored);
+    @Override
+    public final boolean readMore() {
+        if (rewriter != null && !rewriter.next()) {
+            rewriter = null;
+        }
+        return rewriter != null;
+    }
+
+    final void readRest() {
+        while (rewriter != null) {
+            readMore();
+        }
+    }
+
+    /** Returns whether stored rows number their columns and sort their entries as this instance does. */
+    abstract boolean hasLayoutOf(Preamble stored);
 
     private void attach(RowsReference reference, RestoredImage image) {
         cache.moveTo(image.database);

@@ -8,7 +8,6 @@ import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
-import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.rows.Preamble;
 import dev.gyre.stream.rows.RowsReference;
 import dev.gyre.stream.state.GroupStates;
@@ -22,7 +21,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.ObjIntConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +40,13 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
     /** The code of an update is its column times this, plus its operation. */
     private static final long CODES_PER_COLUMN = code(0, 1);
 
+    /** The root of a map is read and written with the row of its key, so it is no larger than a page. */
+    private static final int MAX_ROOT_ENTRIES = 64;
+
     private final StoreLayout layout;
     private final StoreUpdates observer;
     private final Pages pages;
+    private final PageBounds bounds;
     private final DeferredPuts deferred = new DeferredPuts();
     private final TypicalSize keySize = new TypicalSize();
 
@@ -139,7 +141,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
         private void writeItems(byte[][] items, BytesOut row) {
             for (int column = 0; column < columns.length; column++) {
                 if (columns[column] instanceof Cells map) {
-                    map.writeTo(row);
+                    map.writeTo(row, false);
                 } else if (columns[column] != null) {
                     RowsReference.writeItem(columns[column] instanceof PagedMap, items[column], row);
                 }
@@ -183,6 +185,8 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
         this.layout = layout;
         this.observer = layout.observer(codec.keyTypes, codec.stateTypes);
         this.pages = new Pages(cache, codec, this::resizeStored);
+        this.bounds =
+                new PageBounds(codec, ORDER, MAX_ROOT_ENTRIES, UnaryOperator.identity(), UnaryOperator.identity());
         this.timers = new DiskTimers[layout.columns().size()];
         this.sizes = new TypicalSize[layout.width()];
         Arrays.setAll(sizes, column -> new TypicalSize());
@@ -204,7 +208,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
         long code = (Long) codec.next(in);
         int column = (int) (code / CODES_PER_COLUMN);
         if (isInternal) {
-            newPagedMap(state, column).readRoot(in, codec, UnaryOperator.identity());
+            newPagedMap(state, column).readRoot(in);
         } else if (code % CODES_PER_COLUMN != StoreSection.SET) {
             var map = state.columns[column] instanceof Cells begun ? begun : new Cells(ORDER);
             map.append(new Cell(codec.next(in), item, in.offset()));
@@ -228,7 +232,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
     }
 
     private PagedMap newPagedMap(State state, int column) {
-        var map = new PagedMap(pages, new MapEntries(encodeSelection(state.key)), ORDER);
+        var map = new PagedMap(pages, new MapEntries(encodeSelection(state.key)), bounds);
         state.columns[column] = map;
         return map;
     }
@@ -244,7 +248,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
     private byte[] encodeRoot(int column, PagedMap map) {
         return codec.encode(out -> {
             out.writeLong(code(StoreSection.PUT, column));
-            map.writeRoot(out, UnaryOperator.identity());
+            map.writeRoot(out);
         });
     }
 
@@ -486,11 +490,6 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
     }
 
     @Override
-    public void forEachKey(ObjIntConsumer<Object> action) {
-        scan((each, value) -> action.accept(each, KeyHash.of(each)));
-    }
-
-    @Override
     public boolean isEmpty() {
         return entryCount() == 0;
     }
@@ -519,9 +518,15 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
 
     @Override
     public void readFrom(ValueReader in) {
+        beginReading(in);
+        readRest();
+    }
+
+    @Override
+    public void beginReading(ValueReader in) {
         long columns = GroupStates.readLong(in);
         if (columns == RowsReference.MARKER) {
-            restore(in, this::readFrom);
+            restore(in, this::beginReading);
         } else {
             StoreSection.read(columns, in, layout, this);
         }
@@ -536,7 +541,7 @@ final class DiskStore extends DiskRows<DiskStore.State> implements OrderedStore 
     }
 
     @Override
-    boolean hasColumnsOf(Preamble stored) {
+    boolean hasLayoutOf(Preamble stored) {
         return newPreamble().equals(stored);
     }
 

@@ -183,6 +183,7 @@ final class DiskTable extends DiskRows<DiskTable.Entry> implements SlotTable {
             return readEntries(count, in);
         }
         restore(in, this::readFrom);
+        readRest();
         return this;
     }
 
@@ -192,7 +193,7 @@ final class DiskTable extends DiskRows<DiskTable.Entry> implements SlotTable {
     }
 
     @Override
-    boolean hasColumnsOf(Preamble stored) {
+    boolean hasLayoutOf(Preamble stored) {
         return stored.isOfTable();
     }
 

@@ -22,6 +22,9 @@ final class DiskTimers implements Pages.Kind {
     /** Each timer selects its own key. */
     private static final byte[] NO_HEADER = {};
 
+    /** The root stays in memory, where it spares each timer a page of the cache, but every snapshot has a copy of it. */
+    private static final int MAX_ROOT_ENTRIES = 256;
+
     private final int column;
     private final RowCodec codec;
     private final PagedMap timers;
@@ -72,7 +75,10 @@ final class DiskTimers implements Pages.Kind {
     DiskTimers(int column, Pages pages, RowCodec codec) {
         this.column = column;
         this.codec = codec;
-        this.timers = new PagedMap(pages, this, ORDER);
+        this.timers = new PagedMap(
+                pages,
+                this,
+                new PageBounds(codec, ORDER, MAX_ROOT_ENTRIES, DiskTimers::toStored, DiskTimers::fromStored));
     }
 
     long size() {
@@ -81,7 +87,7 @@ final class DiskTimers implements Pages.Kind {
 
     OrderedStore.@Nullable Timer first() {
         if (first == null && timers.size() > 0) {
-            var cell = timers.seek(null, true, true);
+            var cell = timers.peek();
             first = cell == null ? null : new First((Position) cell.sortKey, cell, codec);
         }
         return first;
@@ -127,17 +133,21 @@ final class DiskTimers implements Pages.Kind {
     }
 
     void writeRoot(ValueWriter out) {
-        timers.writeRoot(out, bound -> {
-            var position = (Position) bound;
-            return List.of(position.time, position.key, position.tag);
-        });
+        timers.writeRoot(out);
+    }
+
+    private static Object toStored(Object bound) {
+        var position = (Position) bound;
+        return List.of(position.time, position.key, position.tag);
     }
 
     void readRoot(ValueReader in) {
-        timers.readRoot(in, codec, stored -> {
-            var parts = (List<?>) stored;
-            return new Position((Long) parts.get(0), KeyHash.of(parts.get(1)), parts.get(1), (Long) parts.get(2));
-        });
+        timers.readRoot(in);
+    }
+
+    private static Object fromStored(Object stored) {
+        var parts = (List<?>) stored;
+        return new Position((Long) parts.get(0), KeyHash.of(parts.get(1)), parts.get(1), (Long) parts.get(2));
     }
 
     @Override

@@ -2,45 +2,45 @@ package dev.gyre.rocksdb;
 
 import dev.gyre.stream.codec.ValueReader;
 import dev.gyre.stream.codec.ValueWriter;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted map of cells that may be larger than the heap: a tree of two levels, whose leaves are {@link Pages} and whose
- * root is in memory. A page is split when it is full, and merged into the one before when it is nearly empty, so the root
- * stays small against the cells.
+ * A sorted map of cells that may be larger than the heap: a B+ tree of {@link Pages}. A page is split when it is full, and
+ * merged into the one before when it is nearly empty.
+ *
+ * <p>An instance is one level of the tree. Its index is a short list in memory, the <em>root</em>, or else another instance
+ * whose cells are the {@link PageBounds} of this one. An operation thus touches a few pages, whatever the size of the map.
  */
-final class PagedMap {
-    /** The estimated heap of an entry of the root. */
-    private static final int HEAP_PER_PAGE = 120;
-
+final class PagedMap implements SortedCells {
     /** The estimated heap below which a page is nearly empty: about an eighth of that of a full one. */
     private static final int SPARSE_PAGE_BYTES = 1500;
 
+    /** Stands for the number of cells in the root if another level follows. */
+    private static final long PAGED_INDEX = -1;
+
     private final Pages pages;
     private final Pages.Kind kind;
-    /** The number of each page, by a key that is not above any of its own and is above all of the page before. */
-    private final TreeMap<Object, Long> root;
-
+    private final PageBounds bounds;
+    private SortedCells index;
     private long size;
 
-    PagedMap(Pages pages, Pages.Kind kind, Comparator<Object> order) {
+    PagedMap(Pages pages, Pages.Kind kind, PageBounds bounds) {
         this.pages = pages;
         this.kind = kind;
-        this.root = new TreeMap<>(order);
+        this.bounds = bounds;
+        this.index = bounds.newCells();
     }
 
     long size() {
         return size;
     }
 
-    /** Returns the estimated heap of the root. */
-    long heapBytes() {
-        return (long) HEAP_PER_PAGE * root.size();
+    @Override
+    public long heapBytes() {
+        return index.heapBytes();
     }
 
     /** Adds a page of cells that do not overlap any other page. */
@@ -50,69 +50,107 @@ final class PagedMap {
     }
 
     private void link(Cells cells) {
-        root.put(Objects.requireNonNull(cells.at(0)).sortKey, pages.add(kind, cells));
+        index.put(bounds.of(Objects.requireNonNull(cells.at(0)).sortKey, pages.add(kind, cells)));
+        if (index instanceof Cells root && root.size() > bounds.maxInRoot()) {
+            index = new PagedMap(pages, bounds, bounds);
+            cellsOf(root).forEach(index::put);
+        }
+    }
+
+    private void unlink(Cell bound) {
+        index.remove(bound.sortKey);
+        pages.delete(List.of(bounds.pageOf(bound)));
+        if (index instanceof PagedMap level && level.size <= bounds.maxInRoot() / 2) {
+            index = bounds.newCells();
+            cellsOf(level).forEach(index::put);
+            level.clear();
+        }
+    }
+
+    private static List<Cell> cellsOf(SortedCells level) {
+        var all = new ArrayList<Cell>();
+        for (var cell = level.seek(null, true, true); cell != null; cell = level.seek(cell.sortKey, true, false)) {
+            all.add(cell);
+        }
+        return all;
+    }
+
+    private Pages.Page page(Cell bound) {
+        return pages.get(bounds.pageOf(bound), kind);
+    }
+
+    private @Nullable Cell floor(Object sortKey) {
+        return index.seek(sortKey, false, true);
     }
 
     @Nullable Cell get(Object sortKey) {
-        var floor = root.floorEntry(sortKey);
-        return floor == null ? null : pages.get(floor.getValue(), kind).cells.get(sortKey);
+        var floor = floor(sortKey);
+        return floor == null ? null : page(floor).cells.get(sortKey);
     }
 
-    /** Returns the nearest cell in one direction, or the first in that direction if {@code from} is null. */
-    @Nullable Cell seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
-        var start = from != null ? root.floorEntry(from) : isAscending ? root.firstEntry() : root.lastEntry();
+    /** Returns the first cell, without bringing its page into the cache. */
+    @Nullable Cell peek() {
+        var first = index.seek(null, true, true);
+        return first == null ? null : pages.peek(bounds.pageOf(first), kind);
+    }
+
+    @Override
+    public @Nullable Cell seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
+        var start = from != null ? floor(from) : index.seek(null, isAscending, true);
         if (start == null) {
             return from != null && isAscending ? seek(null, true, true) : null;
         }
-        var cell = pages.get(start.getValue(), kind).cells.seek(from, isAscending, isInclusive);
+        var cell = page(start).cells.seek(from, isAscending, isInclusive);
         if (cell != null) {
             return cell;
         }
-        var next = isAscending ? root.higherEntry(start.getKey()) : root.lowerEntry(start.getKey());
-        return next == null ? null : pages.get(next.getValue(), kind).cells.seek(null, isAscending, true);
+        var next = index.seek(start.sortKey, isAscending, false);
+        return next == null ? null : page(next).cells.seek(null, isAscending, true);
     }
 
-    /** Adds or replaces a cell. */
-    void put(Cell cell) {
-        if (root.isEmpty()) {
+    @Override
+    public boolean put(Cell cell) {
+        if (size == 0) {
             var cells = kind.newCells();
             cells.append(cell);
             addPage(cells);
-            return;
+            return true;
         }
-        var floor = root.floorEntry(cell.sortKey);
+        var floor = floor(cell.sortKey);
         if (floor == null) {
-            floor = root.pollFirstEntry();
-            root.put(cell.sortKey, floor.getValue());
+            floor = Objects.requireNonNull(index.seek(null, true, true));
+            index.remove(floor.sortKey);
+            index.put(bounds.of(cell.sortKey, bounds.pageOf(floor)));
         }
-        var page = pages.get(floor.getValue(), kind);
-        size += page.cells.put(cell) ? 1 : 0;
+        var page = page(floor);
+        boolean isNew = page.cells.put(cell);
+        size += isNew ? 1 : 0;
         if (page.cells.isOversize()) {
             link(page.cells.split(cell));
         }
         pages.changed(page);
+        return isNew;
     }
 
-    /** Removes a cell, and returns whether there was one. */
-    boolean remove(Object sortKey) {
-        var floor = root.floorEntry(sortKey);
+    @Override
+    public boolean remove(Object sortKey) {
+        var floor = floor(sortKey);
         if (floor == null) {
             return false;
         }
-        var page = pages.get(floor.getValue(), kind);
+        var page = page(floor);
         if (!page.cells.remove(sortKey)) {
             return false;
         }
         size--;
-        var before = page.cells.heapBytes() < SPARSE_PAGE_BYTES ? root.lowerEntry(floor.getKey()) : null;
+        var before = page.cells.heapBytes() < SPARSE_PAGE_BYTES ? index.seek(floor.sortKey, false, false) : null;
         if (page.cells.size() > 0 && before == null) {
             pages.changed(page);
             return true;
         }
-        root.remove(floor.getKey());
-        pages.delete(List.of(page.number));
+        unlink(floor);
         if (page.cells.size() > 0 && before != null) {
-            append(page.cells, pages.get(before.getValue(), kind));
+            append(page.cells, page(before));
         }
         return true;
     }
@@ -129,25 +167,42 @@ final class PagedMap {
     }
 
     void clear() {
-        pages.delete(root.values());
-        root.clear();
+        pages.delete(cellsOf(index).stream().map(bounds::pageOf).toList());
+        if (index instanceof PagedMap level) {
+            level.clear();
+        }
+        index = bounds.newCells();
         size = 0;
     }
 
-    /** Writes the root, with each key in the form that {@code toStored} gives it. */
-    void writeRoot(ValueWriter out, UnaryOperator<Object> toStored) {
+    /** Writes the size of each level, and the root. */
+    void writeRoot(ValueWriter out) {
         out.writeLong(size);
-        out.writeLong(root.size());
-        root.forEach((sortKey, number) -> {
-            out.write(toStored.apply(sortKey));
-            out.writeLong(number);
-        });
+        switch (index) {
+            case PagedMap level -> {
+                out.writeLong(PAGED_INDEX);
+                level.writeRoot(out);
+            }
+            case Cells root -> {
+                out.writeLong(root.size());
+                for (int i = 0; i < root.size(); i++) {
+                    var bytes = Objects.requireNonNull(root.at(i)).bytes;
+                    out.append(bytes, 0, bytes.length);
+                }
+            }
+        }
     }
 
-    void readRoot(ValueReader in, RowCodec codec, UnaryOperator<Object> fromStored) {
-        size = (Long) codec.next(in);
-        for (long left = (Long) codec.next(in); left > 0; left--) {
-            root.put(fromStored.apply(codec.next(in)), (Long) codec.next(in));
+    void readRoot(ValueReader in) {
+        size = (Long) bounds.codec().next(in);
+        long count = (Long) bounds.codec().next(in);
+        if (count == PAGED_INDEX) {
+            var level = new PagedMap(pages, bounds, bounds);
+            level.readRoot(in);
+            index = level;
+        }
+        for (long left = count; left > 0; left--) {
+            index.put(bounds.read(in));
         }
     }
 }

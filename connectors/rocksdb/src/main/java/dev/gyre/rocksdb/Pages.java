@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +37,11 @@ final class Pages {
 
         /** Returns the item that begins each page, so that it can be copied into a section on its own. */
         byte[] header();
+
+        /** Returns whether the cells concern only the database, and are left out of sections. */
+        default boolean isInternal() {
+            return false;
+        }
     }
 
     /** A page. It is never empty. */
@@ -66,7 +73,7 @@ final class Pages {
             var header = kind.header();
             var value = codec.build(row -> {
                 RowsReference.writeItem(false, header, row);
-                cells.writeTo(row);
+                cells.writeTo(row, kind.isInternal());
             });
             batch.set(rowKey(number), value);
             onStoredBytes.accept((long) value.length - storedBytes);
@@ -119,16 +126,31 @@ final class Pages {
         return page;
     }
 
-    private Page load(long number, Kind kind) {
+    /** Returns the first cell of a page, without decoding the others. */
+    Cell peek(long number, Kind kind) {
+        var page = cached.get(number);
+        return page == null ? kind.decode(cellsIn(read(number)).getFirst()) : Objects.requireNonNull(page.cells.at(0));
+    }
+
+    private byte[] read(long number) {
         var value = cache.database().get(rowKey(number));
         if (value == null) {
             throw new InvariantViolation("page " + number + " of range " + range + " is missing");
         }
-        var page = new Page(number, kind, kind.newCells());
-        page.storedBytes = value.length;
+        return value;
+    }
+
+    private static List<byte[]> cellsIn(byte[] value) {
         var items = new ArrayList<byte[]>();
         RowsReference.forEachItem(value, (isInternal, from, to) -> items.add(Arrays.copyOfRange(value, from, to)));
-        items.subList(1, items.size()).forEach(item -> page.cells.append(kind.decode(item)));
+        return items.subList(1, items.size());
+    }
+
+    private Page load(long number, Kind kind) {
+        var value = read(number);
+        var page = new Page(number, kind, kind.newCells());
+        page.storedBytes = value.length;
+        cellsIn(value).forEach(item -> page.cells.append(kind.decode(item)));
         cached.put(number, page);
         cache.add(page);
         return page;

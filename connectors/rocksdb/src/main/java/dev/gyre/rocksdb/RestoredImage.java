@@ -4,6 +4,7 @@ import dev.gyre.core.StorageException;
 import dev.gyre.stream.rows.DatabaseImage;
 import dev.gyre.stream.rows.Preamble;
 import dev.gyre.stream.rows.RowsReference;
+import dev.gyre.stream.state.DiskState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.TreeSet;
@@ -12,8 +13,12 @@ import java.util.TreeSet;
 final class RestoredImage {
     final Database database;
 
-    /** Whether the application's codecs are those that have written the rows. */
-    final boolean trustsCodecs;
+    final DiskState.Trust trust;
+
+    /** Whether key groups may stay in this database. Otherwise it is closed when they have been rewritten. */
+    final boolean isAdopted;
+
+    long rewrittenBytes;
 
     private final DatabaseImage image;
     private final TreeSet<Long> claimed = new TreeSet<>();
@@ -23,7 +28,7 @@ final class RestoredImage {
             DatabaseImage image,
             WorkingDirectory directory,
             SharedMemory memory,
-            boolean trustsCodecs,
+            DiskState.Trust trust,
             Runnable onDamage) {
         try {
             for (var file : image.smallFiles().entrySet()) {
@@ -35,7 +40,12 @@ final class RestoredImage {
                     StorageException.Kind.FAILED, "state cannot be kept in " + directory.path() + ": " + e, e);
         }
         this.image = image;
-        this.trustsCodecs = trustsCodecs;
+        this.trust = trust;
+        this.isAdopted = trust.trustsBytes()
+                && (trust.trustsClasses()
+                        || image.outlines().preambles().stream()
+                                .map(StoredTypes::of)
+                                .noneMatch(StoredTypes::hasApplicationType));
         this.database = new Database(directory, memory, image.lastRange(), onDamage);
     }
 

@@ -10,6 +10,7 @@ import dev.gyre.stream.codec.ValueWriter;
 import dev.gyre.stream.rows.Preamble;
 import dev.gyre.stream.state.ObservedTypes;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -104,7 +105,9 @@ final class RowCodec {
         var out = new ValueWriter(types, bytes, operator);
         codec.declareTypes(out);
         header.accept(out);
-        return Preamble.of(codec.describeTypes(), bytes.toBytes(), keyPrefix, trailer);
+        var described = new StoredTypes(
+                keyPrefix.length == 0 ? Optional.empty() : Optional.of(codec.describeClasses()), codec.describeTypes());
+        return Preamble.of(described.toBytes(), bytes.toBytes(), keyPrefix, trailer);
     }
 
     /** Returns a number that changes whenever the {@link #preamble} does. */
@@ -114,6 +117,6 @@ final class RowCodec {
 
     /** Prepares this codec to read stored rows, and returns whether their types allow that. */
     boolean resume(Preamble stored, boolean trustsCodecs) {
-        return codec.resume(stored.types().array(), trustsCodecs);
+        return codec.resume(StoredTypes.of(stored).shapes(), trustsCodecs);
     }
 }

@@ -68,6 +68,13 @@ final class SharedDatabases implements DiskState {
             }
         }
 
+        void close(Database database) {
+            synchronized (SharedDatabases.this) {
+                databases.remove(database);
+                database.close();
+            }
+        }
+
         Database reuseOrCreate() {
             synchronized (SharedDatabases.this) {
                 return vacated.isEmpty()
@@ -153,22 +160,38 @@ final class SharedDatabases implements DiskState {
         }
 
         @Override
-        public void restore(DatabaseImage image, boolean isOfThisRun) {
+        public boolean restore(DatabaseImage image, Trust trust) {
             synchronized (held) {
                 held.requireHeld();
                 var directory = Objects.requireNonNull(held.prepared.remove(image.id()));
                 var opened = new RestoredImage(
-                        image, directory, held.generation.memory, isOfThisRun, SharedDatabases.this::noteDamage);
+                        image, directory, held.generation.memory, trust, SharedDatabases.this::noteDamage);
                 held.generation.add(opened.database);
                 opened.rollBack();
-                held.database = Objects.requireNonNullElse(held.database, opened.database);
+                if (opened.isAdopted && held.database == null) {
+                    held.database = opened.database;
+                }
                 restored.put(image.id(), opened);
+                return opened.isAdopted;
             }
         }
 
         @Override
+        public long rewrittenBytes() {
+            return restored.values().stream()
+                    .mapToLong(image -> image.rewrittenBytes)
+                    .sum();
+        }
+
+        @Override
         public void endRestore() {
-            restored.values().forEach(RestoredImage::deleteUnclaimed);
+            for (var image : restored.values()) {
+                if (image.isAdopted) {
+                    image.deleteUnclaimed();
+                } else {
+                    held.generation.close(image.database);
+                }
+            }
             restored.clear();
         }
 

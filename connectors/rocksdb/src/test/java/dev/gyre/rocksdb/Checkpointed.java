@@ -110,7 +110,7 @@ final class Checkpointed {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        lease.restore(image(), false);
+        lease.restore(image(), new DiskState.Trust(false, true, true));
         return lease;
     }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
  * {@linkplain dev.gyre.stream.codec.Types serialize}.
  *
  * <p>Prefer immutable values, and replace them with {@link #set}: snapshots of such values are cheaper. A mutable value
- * may be modified in place during the call; pass it to {@code set} afterwards. It must not be modified at any other
+ * may be modified in place during the call that reads or sets it. It must not be modified at any other
  * time, shared between keys, or emitted, because nothing copies it.
  *
  * @param <S> the type of the state

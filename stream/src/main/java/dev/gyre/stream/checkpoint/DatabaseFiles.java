@@ -6,16 +6,20 @@ import static dev.gyre.stream.async.Promises.all;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.stream.control.ClusterIdentity;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.rows.DatabaseImage;
 import dev.gyre.stream.rows.DatabaseImage.StoredFile;
 import dev.gyre.stream.snapshot.Background;
 import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.state.DiskState;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,24 +28,48 @@ import org.slf4j.LoggerFactory;
  * each checkpoint has added. A {@link FileSweeper} deletes them. All methods must be called on the node's thread.
  *
  * <p>A snapshot refers only to files that the last committed one has, or that were stored since, so no sweep can have
- * deleted them. It also looks whether they are still there, and stores again what somebody else has deleted.
+ * deleted them. It also looks whether they are still there, and stores again what somebody else has deleted,
+ * or has found to be damaged.
  */
 public final class DatabaseFiles {
     private static final Logger log = LoggerFactory.getLogger(DatabaseFiles.class);
 
+    /** The time between two looks at a bucket, where each is paid for. */
+    private static final Duration LISTING_INTERVAL = Duration.ofMinutes(1);
+
     private final DiskState.Lease lease;
     private final int workerId;
-    private final SnapshotStore store;
+    private final SnapshotRouter store;
+    private final DamagedObjects damaged;
+    private final UncommittedFiles uncommitted;
+    private final LongSupplier clock;
     private final Background background;
     private final FileTransfers transfers;
 
     /** By their names in the database, the files that the next snapshot may refer to. */
     private final TreeMap<String, StoredFile> reusable = new TreeMap<>();
 
+    /** The damaged objects whose local files are damaged too, as with a hard link. */
+    private final TreeSet<String> beyondRepair = new TreeSet<>();
+
+    private long listsAtNanos;
+    private boolean hasListed;
+    private boolean hasAdopted;
+    private long fetchedBytes;
     private long lastStored;
     private List<StoredFile> filesOfLastStored = List.of();
 
-    public DatabaseFiles(DiskState.Lease lease, int workerId, SnapshotStore store, Background background) {
+    public DatabaseFiles(
+            DiskState.Lease lease,
+            int workerId,
+            SnapshotRouter store,
+            DamagedObjects damaged,
+            Background background,
+            LongSupplier clock) {
+        this.damaged = damaged;
+        this.clock = clock;
+        this.listsAtNanos = clock.getAsLong();
+        this.uncommitted = new UncommittedFiles(store);
         this.lease = lease;
         this.workerId = workerId;
         this.store = store;
@@ -49,31 +77,84 @@ public final class DatabaseFiles {
         this.transfers = new FileTransfers(store, background);
     }
 
-    /** Fetches and opens images of the last committed snapshot. The first becomes the worker's database. */
-    Promise<Boolean> restore(List<DatabaseImage> images, boolean isOfThisRun) {
-        Promise<Boolean> last = Promise.of(new Outcome.Ok<>(true));
-        for (var image : images) {
-            last = after(last, previous -> restore(image, isOfThisRun));
-        }
-        images.stream()
-                .limit(1)
-                .flatMap(first -> first.files().stream())
-                .forEach(file -> reusable.put(file.name(), file));
-        return last;
-    }
-
-    private Promise<Boolean> restore(DatabaseImage image, boolean isOfThisRun) {
+    /**
+     * Fetches and opens an image. Images are restored one after the other.
+     *
+     * @param source the store that has the files
+     * @return a promise of false if a file is damaged. Reading entry by entry then shows whether that affects the state
+     */
+    Promise<Boolean> restore(DatabaseImage image, SnapshotStore source, SnapshotOrigin origin) {
+        var downloads = new FileTransfers(source, background);
+        var trust = new DiskState.Trust(
+                origin == SnapshotOrigin.THIS_RUN, origin.isOfSameProgram(), FileChecksums.cover(image));
         var fetched = after(
                 background.run(() -> lease.prepare(image)),
                 directory -> all(image.files().stream()
-                        .map(file -> transfers.download(file, directory.resolve(file.name())))
+                        .map(file -> fetch(file, directory.resolve(file.name()), downloads, origin)
+                                .map(isIntact -> {
+                                    fetchedBytes += file.size();
+                                    return isIntact;
+                                }))
                         .toList()));
         return after(
                 fetched,
-                files -> background.run(() -> {
-                    lease.restore(image, isOfThisRun);
-                    return true;
-                }));
+                intact -> intact.contains(false)
+                        ? Promise.of(new Outcome.Ok<>(false))
+                        : background.run(() -> lease.restore(image, trust)).map(isAdopted -> {
+                            if (isAdopted && !hasAdopted && origin != SnapshotOrigin.FOREIGN) {
+                                image.files().forEach(file -> reusable.put(file.name(), file));
+                            }
+                            hasAdopted |= isAdopted;
+                            return true;
+                        }));
+    }
+
+    /** Returns false if the file is damaged. An unchanged program does not read a file that it can link. */
+    private static Promise<Boolean> fetch(StoredFile file, Path local, FileTransfers downloads, SnapshotOrigin origin) {
+        Supplier<Promise<Boolean>> verify = () -> downloads.checksum(local).map(checksum -> {
+            boolean isIntact = FileChecksums.allows(file.object(), checksum);
+            if (!isIntact) {
+                log.warn(
+                        "{}",
+                        JobProblem.SNAPSHOT_DAMAGED.problem(
+                                file.object() + " has a wrong checksum, so its state is read entry by entry"));
+            }
+            return isIntact;
+        });
+        Supplier<Promise<Boolean>> copy = () -> after(downloads.download(file, local), copied -> verify.get());
+        if (origin == SnapshotOrigin.FOREIGN) {
+            return copy.get(); // a savepoint must not share its blocks with a running job
+        }
+        return after(downloads.link(file, local), isLinked -> {
+            if (!isLinked) {
+                return copy.get();
+            }
+            return origin.isOfSameProgram() ? Promise.of(new Outcome.Ok<>(true)) : verify.get();
+        });
+    }
+
+    /** Describes how far the restore has come. */
+    public String progress() {
+        return (fetchedBytes >> 20) + " MiB of files fetched, " + (rewrittenBytes() >> 20) + " MiB rewritten";
+    }
+
+    long rewrittenBytes() {
+        return lease.rewrittenBytes();
+    }
+
+    /** Deletes the files that aborted snapshots have left, unless the next can use them. */
+    public void aborted(long snapshot) {
+        uncommitted.aborted(
+                snapshot, reusable.values().stream().map(StoredFile::object).toList());
+    }
+
+    /** Returns a test of whether an object still exists, as far as that is due to be checked. */
+    private Promise<Predicate<String>> existing() {
+        if (store.isInBucket() && clock.getAsLong() - listsAtNanos < 0) {
+            return Promise.of(new Outcome.Ok<>(object -> true));
+        }
+        hasListed = true;
+        return store.list().map(names -> new TreeSet<>(names)::contains);
     }
 
     /** Begins the checkpoint for a part that is going to be stored as {@code object}. */
@@ -83,6 +164,11 @@ public final class DatabaseFiles {
 
     /** Forgets the files that a committed snapshot does not have, since they may be deleted from now on. */
     public void committed(long snapshot) {
+        if (hasListed) {
+            hasListed = false;
+            listsAtNanos = clock.getAsLong() + LISTING_INTERVAL.toNanos();
+        }
+        uncommitted.committed();
         reusable.clear();
         if (snapshot == lastStored) {
             filesOfLastStored.forEach(file -> reusable.put(file.name(), file));
@@ -111,8 +197,7 @@ public final class DatabaseFiles {
         /** Takes the checkpoint and stores its new files, after all references have been written. */
         Promise<DatabaseImage> store() {
             var stored = after(
-                    background.run(checkpoint::take),
-                    local -> after(store.list(), names -> storeFiles(local, new TreeSet<>(names))));
+                    background.run(checkpoint::take), local -> after(existing(), exists -> storeFiles(local, exists)));
             stored.whenDone(outcome -> {
                 checkpoint.abandon();
                 background
@@ -130,9 +215,15 @@ public final class DatabaseFiles {
             return result;
         }
 
-        private Promise<DatabaseImage> storeFiles(DatabaseImage local, Set<String> existing) {
+        private Promise<DatabaseImage> storeFiles(DatabaseImage local, Predicate<String> exists) {
+            if (isAbandoned) {
+                return FileTransfers.unwanted();
+            }
+            reusable.keySet()
+                    .retainAll(new TreeSet<>(
+                            local.files().stream().map(StoredFile::name).toList()));
             return all(local.files().stream()
-                            .map(file -> storeFile(file, existing))
+                            .map(file -> storeFile(file, exists))
                             .toList())
                     .map(files -> {
                         if (!isAbandoned) {
@@ -143,15 +234,37 @@ public final class DatabaseFiles {
                     });
         }
 
-        private Promise<StoredFile> storeFile(StoredFile local, Set<String> existing) {
+        private Promise<StoredFile> storeFile(StoredFile local, Predicate<String> exists) {
             var known = reusable.get(local.name());
-            if (known != null && existing.contains(known.object())) {
+            if (known == null) {
+                return after(transfers.checksum(Path.of(local.object())), checksum -> upload(local, checksum));
+            }
+            uncommitted.reused(known.object(), snapshot);
+            long expected = FileChecksums.in(known.object()).orElseThrow();
+            if (!exists.test(known.object())) {
+                return upload(local, expected);
+            }
+            if (!damaged.contains(known.object()) || beyondRepair.contains(known.object())) {
                 return Promise.of(new Outcome.Ok<>(known));
             }
-            var file = new StoredFile(local.name(), ClusterIdentity.fileName(object, local.name()), local.size());
+            return after(transfers.checksum(Path.of(local.object())), checksum -> {
+                if (checksum == expected) {
+                    return upload(local, expected);
+                }
+                beyondRepair.add(known.object());
+                return Promise.of(new Outcome.Ok<>(known));
+            });
+        }
+
+        private Promise<StoredFile> upload(StoredFile local, long checksum) {
+            var file = new StoredFile(
+                    local.name(),
+                    ClusterIdentity.fileName(object, FileChecksums.addTo(local.name(), checksum)),
+                    local.size());
             return transfers
                     .upload(file, Path.of(local.object()), () -> !isAbandoned)
                     .map(stored -> {
+                        uncommitted.stored(stored.object(), snapshot);
                         if (!isAbandoned) { // or a later snapshot may have been committed without it
                             reusable.put(stored.name(), stored);
                         }

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
+import java.util.zip.CRC32C;
 
 /**
  * The transfer of the files of a database between the local disk and a snapshot store. A file is linked if the store can do
@@ -26,6 +27,7 @@ final class FileTransfers {
     private static final int MAX_FILES = 4;
 
     private static final int PIECE_BYTES = 2 << 20;
+    private static final int BUFFER_BYTES = 64 << 10;
 
     private final SnapshotStore store;
     private final Background background;
@@ -58,21 +60,36 @@ final class FileTransfers {
                 }));
     }
 
-    private static <T> Promise<T> unwanted() {
+    static <T> Promise<T> unwanted() {
         return Promise.of(new Outcome.Failed<>(new RpcError(ErrorCode.ABORT, "the file is no longer needed")));
+    }
+
+    /** Links a stored file to a local name if the store can, and returns whether it has. */
+    Promise<Boolean> link(StoredFile file, Path local) {
+        return transfers.run(() -> store.getLink(file.object(), local));
     }
 
     /** Creates a local copy of a stored file. It need not be durable. */
     Promise<StoredFile> download(StoredFile file, Path local) {
-        return transfers.run(() -> after(
-                store.getLink(file.object(), local),
-                isLinked -> isLinked
-                        ? Promise.of(new Outcome.Ok<>(file))
-                        : eachPiece(
-                                file,
-                                (offset, length) -> after(
-                                        store.read(file.object(), offset, length),
-                                        bytes -> background.run(() -> write(local, offset, bytes))))));
+        return transfers.run(() -> eachPiece(
+                file,
+                (offset, length) -> after(
+                        store.read(file.object(), offset, length),
+                        bytes -> background.run(() -> write(local, offset, bytes)))));
+    }
+
+    /** Computes the {@linkplain FileChecksums checksum} of a local file. */
+    Promise<Long> checksum(Path local) {
+        return transfers.run(() -> background.run(() -> {
+            var checksum = new CRC32C();
+            var buffer = new byte[BUFFER_BYTES];
+            try (var in = new RandomAccessFile(local.toFile(), "r")) {
+                for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+                    checksum.update(buffer, 0, length);
+                }
+            }
+            return checksum.getValue();
+        }));
     }
 
     /** Runs a step for each piece of a file, one after the other, until one fails. */

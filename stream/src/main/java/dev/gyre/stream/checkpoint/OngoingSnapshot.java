@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,10 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
     private final ArrayDeque<KeyedStateOperator<?>> unwritten = new ArrayDeque<>();
 
     private final List<KeyedStateOperator<?>> operators = new ArrayList<>();
+
+    /** By operator, its hints when the barrier passed. */
+    private final TreeMap<String, List<String>> hints = new TreeMap<>();
+
     private final PartOutput output;
     private final IncrementalSnapshotIndex index;
     private final SortedSet<String> usable;
@@ -76,7 +81,8 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
         this.values = new ValueWriter(settings.types(), new BytesOut(), "snapshot " + snapshot);
         this.missingStages = stages;
         this.index = index;
-        this.usable = index.usable();
+        this.usable = new TreeSet<>(index.usable());
+        usable.removeIf(output::isDamaged);
         this.output = output;
         this.upload = output.beginUpload(snapshot);
         upload.ifPresent(files -> values.setContext(files.checkpoint()));
@@ -121,6 +127,7 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
         }
         for (var operator : chain.keyedOperators()) {
             operator.beginSnapshot(this);
+            hints.put(operator.name(), operator.hints());
             unwritten.add(operator);
             operators.add(operator);
             isFresh = true;
@@ -133,7 +140,9 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
         for (var operator : operators) {
             var signature = operator.types(settings.types());
             if (!signature.isEmpty()) {
-                write(new Section(operator.name(), Section.NO_GROUP), signature.toMap());
+                var facts = new TreeMap<>(signature.toMap());
+                hints.getOrDefault(operator.name(), List.of()).forEach(hint -> facts.put(hint, true));
+                write(new Section(operator.name(), Section.NO_GROUP), facts);
                 manifest = manifest.map(known ->
                         known.withTypes(operator.name(), signature.describeKeys(), signature.describeStates()));
             }

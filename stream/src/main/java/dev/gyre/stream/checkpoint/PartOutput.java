@@ -34,4 +34,9 @@ public interface PartOutput {
      * @param part the bytes that {@link #uploadFullSlices} has not removed, in order
      */
     void partWritten(long snapshot, List<String> older, List<ByteBuffer> part);
+
+    /** Returns whether an object of an earlier snapshot is damaged, so that no further part may refer to it. */
+    default boolean isDamaged(String object) {
+        return false;
+    }
 }

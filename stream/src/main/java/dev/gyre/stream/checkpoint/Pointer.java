@@ -151,4 +151,9 @@ record Pointer(
                 .findFirst()
                 .orElse("");
     }
+
+    /** Returns whether this pointer names none of the snapshots from {@code first} to {@code last}, and no later one can. */
+    boolean rulesOut(long first, long last) {
+        return last <= abortedUpTo && (snapshotId() < first || snapshotId() > last);
+    }
 }

@@ -17,10 +17,13 @@ import dev.gyre.stream.state.StateTypeSignature;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The key groups that one worker has read from a snapshot. They stay serialized until they are loaded into their
@@ -37,7 +40,7 @@ import java.util.function.Supplier;
 final class RestoredKeyGroups {
     private final Types types;
     private final RestoredLocations locations;
-    private final Function<String, StateTypeSignature> signatures;
+    private final Function<String, Map<String, Object>> facts;
     /** By operator, the groups that have yet to be loaded. */
     private final TreeMap<String, StoredGroups> sections = new TreeMap<>();
 
@@ -49,6 +52,7 @@ final class RestoredKeyGroups {
 
     private boolean isFromEarlierRun;
     private boolean rekeysAll;
+    private LongSupplier bytesFromFiles = () -> 0;
     private boolean awaitsStore;
     private Optional<RuntimeException> readFailure = Optional.empty();
 
@@ -62,10 +66,19 @@ final class RestoredKeyGroups {
         REKEY
     }
 
-    RestoredKeyGroups(Types types, RestoredLocations locations, Function<String, StateTypeSignature> signatures) {
+    RestoredKeyGroups(Types types, RestoredLocations locations, Function<String, Map<String, Object>> facts) {
         this.types = types;
         this.locations = locations;
-        this.signatures = signatures;
+        this.facts = facts;
+    }
+
+    private StateTypeSignature signature(String operator) {
+        return StateTypeSignature.of(facts.apply(operator));
+    }
+
+    /** Counts towards each portion what a backend reads from its own files, of which {@code total} returns the bytes. */
+    void countAlso(LongSupplier total) {
+        bytesFromFiles = total;
     }
 
     void markFromEarlierRun() {
@@ -89,7 +102,7 @@ final class RestoredKeyGroups {
     }
 
     private Mode chooseMode(String operator) {
-        var signature = signatures.apply(operator);
+        var signature = signature(operator);
         if (rekeysAll || !signature.changedKeyRecords(types).isEmpty()) {
             return Mode.REKEY;
         }
@@ -120,7 +133,7 @@ final class RestoredKeyGroups {
 
     void openLater(List<KeyedStateOperator<?>> operators, Assignment assignment, int worker) {
         for (var operator : operators) {
-            var signature = signatures.apply(operator.name());
+            var signature = signature(operator.name());
             operator.rememberTypes(signature);
             if (needsCheck(signature)) {
                 operator.expect(signature, types);
@@ -132,7 +145,7 @@ final class RestoredKeyGroups {
 
     void expectHandedOver(List<KeyedStateOperator<?>> operators) {
         for (var operator : operators) {
-            var signature = signatures.apply(operator.name());
+            var signature = signature(operator.name());
             operator.rememberTypes(signature);
             if (needsCheck(signature)) {
                 operator.expectHandedOver(signature, types);
@@ -151,7 +164,9 @@ final class RestoredKeyGroups {
         }
         for (long bytes = 0; bytes < maxBytes && !loaders.isEmpty() && !awaitsStore; ) {
             var loader = loaders.element();
+            long before = bytesFromFiles.getAsLong();
             bytes += loader.step();
+            bytes += bytesFromFiles.getAsLong() - before;
             if (loader.isDone) {
                 loaders.remove();
             }
@@ -195,6 +210,9 @@ final class RestoredKeyGroups {
         /** The lowest group that has not been opened. */
         private int unopened;
 
+        /** The next step for a group that is being read in portions. */
+        private @Nullable LongSupplier unfinished;
+
         private boolean isDone;
 
         Loader(KeyedStateOperator<?> operator, Assignment assignment, int worker) {
@@ -208,6 +226,9 @@ final class RestoredKeyGroups {
 
         /** Processes at most one key group, and returns the number of bytes read. */
         long step() {
+            if (unfinished != null) {
+                return unfinished.getAsLong();
+            }
             if (mode == Mode.SCAN) {
                 return scanNext();
             }
@@ -221,6 +242,9 @@ final class RestoredKeyGroups {
             }
             if (left.isPresent()) {
                 throw cannotRekey("in key group " + left.get());
+            }
+            if (mode == Mode.LOAD) {
+                operator.useHints(facts.apply(name).keySet());
             }
             operator.endRestore(mode == Mode.REKEY);
             isDone = true;
@@ -263,7 +287,15 @@ final class RestoredKeyGroups {
                 return 0;
             }
             var readers = readersOf(group, chain);
-            var state = permanently(() -> operator.read(readers));
+            return load(group, chain, readers, permanently(() -> operator.beginReading(readers)));
+        }
+
+        private long load(int group, List<byte[]> chain, List<ValueReader> readers, GroupState state) {
+            if (permanently(state::readMore)) {
+                unfinished = () -> load(group, chain, readers, state);
+                return 0;
+            }
+            unfinished = null;
             operator.observeStored(state);
             operator.adopt(group, state);
             var section = new Section(name, group);
@@ -335,7 +367,7 @@ final class RestoredKeyGroups {
          * Decodes state. A failure is permanent, because checksums have already confirmed the bytes. An operator of
          * another kind than the one that wrote them may fail with a cast.
          */
-        private GroupState permanently(Supplier<GroupState> decoding) {
+        private <T> T permanently(Supplier<T> decoding) {
             try {
                 return decoding.get();
             } catch (CodecException | IllegalArgumentException | ClassCastException | NullPointerException e) {

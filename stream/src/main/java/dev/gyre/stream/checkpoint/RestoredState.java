@@ -62,7 +62,7 @@ public final class RestoredState {
     /** Creates an empty state, as for a job that starts without a snapshot. */
     public RestoredState(Types types) {
         this.types = types;
-        this.keyGroups = new RestoredKeyGroups(types, locations, this::signature);
+        this.keyGroups = new RestoredKeyGroups(types, locations, this::positions);
     }
 
     /** Returns the key of a stage in the watermarks section before format 9. */
@@ -238,7 +238,7 @@ public final class RestoredState {
 
     /**
      * Records where the key groups of a part are stored, so that later snapshots can refer to them. This must not be called
-     * for a {@linkplain SnapshotOrigin#FOREIGN foreign} snapshot.
+     * for the snapshot of another program or store.
      */
     public void found(List<SectionRef> sections) {
         locations.add(sections);

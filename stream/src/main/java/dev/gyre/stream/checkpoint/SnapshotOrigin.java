@@ -24,8 +24,15 @@ public enum SnapshotOrigin {
      */
     EARLIER_RUN,
 
-    /** The snapshot is a savepoint, lies in another store, or was taken by another or an unknown program. */
+    /** The job took the snapshot in the same store, with another or an unknown program. Only files of databases are reused. */
+    OTHER_PROGRAM,
+
+    /** The snapshot is a savepoint, or lies in another store. */
     FOREIGN;
+
+    boolean isOfSameProgram() {
+        return this == THIS_RUN || this == EARLIER_RUN;
+    }
 
     /**
      * Returns the origin of the snapshot from which the current generation starts.
@@ -38,8 +45,11 @@ public enum SnapshotOrigin {
                 .map(ProgramDescription::fingerprint)
                 .filter(state.snapshotFingerprint()::equals)
                 .isPresent();
-        if (!isOwn || !isOfSameProgram || LocationFact.hasChanged(state)) {
+        if (!isOwn || LocationFact.hasChanged(state)) {
             return FOREIGN;
+        }
+        if (!isOfSameProgram) {
+            return OTHER_PROGRAM;
         }
         return snapshot.generation() < firstGeneration ? EARLIER_RUN : THIS_RUN;
     }

@@ -33,6 +33,7 @@ public final class SnapshotParts {
     private final SnapshotStore store;
     private final IntSupplier workerId;
     private final OrphanSweeper orphans;
+    private final DamagedObjects damaged = new DamagedObjects();
 
     /** By snapshot, this worker's uploads whose snapshot is neither committed nor aborted. */
     private final TreeMap<Long, Upload> uploads = new TreeMap<>();
@@ -62,6 +63,10 @@ public final class SnapshotParts {
         this.store = store;
         this.workerId = workerId;
         this.orphans = new OrphanSweeper(store);
+    }
+
+    public DamagedObjects damaged() {
+        return damaged;
     }
 
     public SnapshotStore store() {

@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -160,6 +161,19 @@ public final class SnapshotRouter implements SnapshotStore {
         return folderWatch.notice();
     }
 
+    /** Returns a test of whether no cluster can ever resume from some aborted snapshots. A bucket's pointer may name one. */
+    Promise<Predicate<UncommittedFiles.Span>> ruledOut() {
+        if (!(stores.configured() instanceof BucketSnapshots bucket)) {
+            return Promise.of(new Outcome.Ok<>(span -> true));
+        }
+        var cluster = state.cluster().orElseThrow().id();
+        return bucket.request(
+                        objects -> Pointer.read(objects, bucket.location()).pointer())
+                .map(read -> span -> read.filter(pointer ->
+                                pointer.cluster().equals(cluster) && pointer.rulesOut(span.first(), span.last()))
+                        .isPresent());
+    }
+
     /** Returns whether the current generation writes its snapshots to a bucket. */
     public boolean isInBucket() {
         return running() instanceof BucketSnapshots;
@@ -179,10 +193,14 @@ public final class SnapshotRouter implements SnapshotStore {
         isLive = live;
         switch (decision) {
             case Decision.GenerationStarted started -> {
+                fileSweeper.disturbed();
                 snapshotsUntilSweep = 0;
                 lastLocation = state.lastCommitted().map(last -> LocationFact.of(state.snapshotProgram()));
             }
-            case Decision.SnapshotAborted aborted -> snapshotsUntilSweep = 0;
+            case Decision.SnapshotAborted aborted -> {
+                snapshotsUntilSweep = 0;
+                fileSweeper.disturbed();
+            }
             case Decision.SnapshotCommitted(var snapshot) -> {
                 readFailures.clear();
                 noteLocation(snapshot.snapshot());

@@ -4,6 +4,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.PermanentFailure;
+import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.control.Decision;
@@ -43,7 +44,7 @@ public final class StateRestorer {
     private Optional<DatabaseFiles> databaseFiles = Optional.empty();
 
     /** The parts whose files the worker has opened as databases. */
-    private List<SnapshotPart> opened = List.of();
+    private final List<SnapshotPart> opened = new ArrayList<>();
 
     /** Creates a reader of the snapshot that {@code started} names. */
     public StateRestorer(
@@ -79,12 +80,10 @@ public final class StateRestorer {
         onGroupRead = Optional.of(onRead);
     }
 
-    /**
-     * Restores the state into databases on disk. The files of this job's own snapshots are opened instead of being read.
-     * Those of any other program or location are not, so that all entries are checked and written in their present form.
-     */
+    /** Restores the state into databases on disk, for which the files of the snapshot are fetched whole. */
     public void restoreInto(DatabaseFiles files) {
         databaseFiles = Optional.of(files);
+        restored.keyGroups().countAlso(files::rewrittenBytes);
     }
 
     /**
@@ -123,23 +122,36 @@ public final class StateRestorer {
                 wanted.and(unkeyed),
                 onFailed,
                 () -> Outcomes.whenDone(
-                        openDatabases(stored, groups),
+                        openDatabases(stored, groups.and(this::isOwned)),
                         done -> readAll(stored, groups, onFailed, finish),
                         error -> onFailed.accept(failure(error))));
     }
 
+    /** A worker that re-keys reads all groups, but its disk may have room only for its own. */
+    private boolean isOwned(Section keyGroup) {
+        return keyGroup.group() < started.assignment().groups()
+                && started.assignment().owner(keyGroup.group()) == workerId;
+    }
+
     /** Opens the files of the parts that the worker needs much of, beginning with the one that it needs most of. */
     private Promise<Boolean> openDatabases(StoredSnapshot stored, Predicate<Section> groups) {
-        if (databaseFiles.isEmpty() || origin == SnapshotOrigin.FOREIGN) {
+        if (databaseFiles.isEmpty()) {
             return Promise.of(new Outcome.Ok<>(true));
         }
-        opened = stored.parts().stream()
+        var wanted = stored.parts().stream()
                 .filter(part -> part.image().isPresent())
                 .filter(part -> MAX_BYTES_PER_NEEDED * bytesInFiles(part, groups) >= bytesInFiles(part, any -> true))
                 .sorted(Comparator.comparingLong(part -> -bytesInFiles(part, groups)))
                 .toList();
-        var images = opened.stream().flatMap(part -> part.image().stream()).toList();
-        return databaseFiles.get().restore(images, origin == SnapshotOrigin.THIS_RUN);
+        var files = databaseFiles.get();
+        Promise<Boolean> last = Promise.of(new Outcome.Ok<>(true));
+        for (var part : wanted) {
+            last = Promises.after(
+                    last,
+                    previous -> files.restore(part.image().orElseThrow(), store, origin)
+                            .map(isOpen -> isOpen && opened.add(part)));
+        }
+        return last;
     }
 
     private static long bytesInFiles(SnapshotPart part, Predicate<Section> groups) {
@@ -152,8 +164,7 @@ public final class StateRestorer {
     /** Records where the key groups are, if later snapshots may refer to them, and measures the older objects. */
     private Promise<?> locate(StoredSnapshot stored) {
         var older = new TreeSet<String>();
-        if (origin != SnapshotOrigin.FOREIGN
-                && databaseFiles.isEmpty()) { // on disk, each group has to get into the files
+        if (origin.isOfSameProgram() && databaseFiles.isEmpty()) { // on disk, each group has to get into the files
             for (var part : stored.parts()) {
                 restored.found(part.sections().stream()
                         .filter(ref -> !part.isOutline(ref))

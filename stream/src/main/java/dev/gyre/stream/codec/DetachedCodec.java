@@ -1,6 +1,7 @@
 package dev.gyre.stream.codec;
 
 import dev.gyre.core.Internal;
+import java.util.StringJoiner;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -73,6 +74,21 @@ public final class DetachedCodec {
             }
         }
         return out.toBytes();
+    }
+
+    /**
+     * Returns the full names of the classes that this codec has written.
+     *
+     * @since 0.4.0
+     */
+    public String describeClasses() {
+        var names = new StringJoiner(" ");
+        for (var written : forms) {
+            if (written != null) {
+                names.add(written.form().type().getName());
+            }
+        }
+        return names.toString();
     }
 
     private String describe(RegisteredType form) {

@@ -38,6 +38,12 @@ public enum JobProblem implements ProblemCode {
     /** A file of the last snapshot has disappeared from the snapshot folder. */
     SNAPSHOT_FILE_MISSING,
 
+    /** A savepoint or a query has found damage in an object that the last snapshot needs. */
+    SNAPSHOT_DAMAGED,
+
+    /** A local job does not start, because its data folder has snapshots but no control log. */
+    CONTROL_LOG_MISSING,
+
     /** A local job has completed an interrupted run, which may not cover the input that was added meanwhile. */
     INTERRUPTED_RUN_COMPLETED,
 

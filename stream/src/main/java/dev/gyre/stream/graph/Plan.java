@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /**
  * The execution plan of a job: its graph divided into stages that are connected by edges. It is immutable, and the same
@@ -97,11 +98,16 @@ public final class Plan {
 
     /** Returns the same plan with each source replaced by what {@code replacement} returns for its name and itself. */
     public Plan withSources(BiFunction<String, Source<?>, Source<?>> replacement) {
+        return withParts(vertex -> vertex.part() instanceof Vertex.Part.Reads(var source)
+                ? new Vertex.Part.Reads(replacement.apply(vertex.name(), source))
+                : vertex.part());
+    }
+
+    /** Returns the same plan with the role of each vertex replaced by another of its kind. */
+    Plan withParts(Function<Vertex, Vertex.Part> replacement) {
         var copies = new ArrayList<Vertex>();
         for (var vertex : vertices) {
-            var part = vertex.part() instanceof Vertex.Part.Reads(var source)
-                    ? new Vertex.Part.Reads(replacement.apply(vertex.name(), source))
-                    : vertex.part();
+            var part = replacement.apply(vertex);
             var inputs = vertex.inputs().stream().map(input -> copies.get(input.id()));
             copies.add(new Vertex(vertex.id(), vertex.name(), part, inputs.toList()));
         }

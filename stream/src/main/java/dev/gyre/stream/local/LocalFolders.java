@@ -1,8 +1,11 @@
 package dev.gyre.stream.local;
 
+import dev.gyre.stream.control.ClusterIdentity;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -45,6 +48,35 @@ public record LocalFolders(Optional<Path> log, Optional<Path> snapshots) {
                     + log.get().getParent() + ", but has data in the program's folder " + former.getParent()
                     + ". Leave out the setting that overrides it, or rename that folder to start afresh");
         });
+    }
+
+    /**
+     * Refuses a data folder that has kept its snapshots, but has lost its control log.
+     *
+     * @throws IllegalArgumentException with the remedy
+     */
+    public void requireLogOfSnapshots(String job) {
+        if (log.isPresent() && !hasFiles(log.get())) {
+            snapshots
+                    .filter(log.get().resolveSibling(SNAPSHOTS)::equals)
+                    .filter(LocalFolders::hasSnapshots)
+                    .ifPresent(own -> {
+                        throw new IllegalArgumentException(JobProblem.CONTROL_LOG_MISSING
+                                .problem(
+                                        "job \"" + job + "\" cannot start: " + own + " holds snapshots, but "
+                                                + log.get()
+                                                + " has no control log that says which is committed. Put that folder back, or delete the snapshots to start afresh")
+                                .toString());
+                    });
+        }
+    }
+
+    private static boolean hasSnapshots(Path folder) {
+        var names = folder.toFile().list();
+        return names != null
+                && Arrays.stream(names)
+                        .anyMatch(name ->
+                                ClusterIdentity.snapshotOfAny(name).isPresent() || hasSnapshots(folder.resolve(name)));
     }
 
     private static void checkFirstStart(String job, Path shared, Path own, Path log) {

@@ -9,7 +9,9 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.async.TaskLimit;
+import dev.gyre.stream.checkpoint.DamagedObjects;
 import dev.gyre.stream.checkpoint.Outcomes;
+import dev.gyre.stream.checkpoint.SnapshotReaders;
 import dev.gyre.stream.checkpoint.StoredSnapshot;
 import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
@@ -49,9 +51,9 @@ import java.util.function.Supplier;
  *   <li>The key's state is copied out of the group.
  * </ol>
  *
- * <p>The last three steps, which call the program's constructors and codecs, run in the background. A query takes no lease,
- * since readers could otherwise fill the store with old snapshots. If its snapshot is deleted meanwhile, it starts again
- * with the next.
+ * <p>The last three steps, which call the program's constructors and codecs, run in the background. If a query's snapshot
+ * is deleted meanwhile, it starts again with the next. Only one that has lost two takes a lease, since readers could
+ * otherwise fill the store with old snapshots.
  *
  * <p>All methods must be called on the node's thread.
  */
@@ -67,6 +69,12 @@ public final class StateQueries {
 
     /** The most snapshots that one query tries. A store that is slower than the job's snapshots must not keep it forever. */
     private static final int MAX_ATTEMPTS = 5;
+
+    /** A quick query may lose one snapshot by chance. One that loses two is slower than the job's snapshots. */
+    private static final int ATTEMPTS_WITHOUT_LEASE = 2;
+
+    /** The most queries that hold a lease, and so the most snapshots that they keep. Others wait for their turn. */
+    private static final int MAX_LEASES = 2;
 
     /** The cache takes up to this fraction of the heap, and at most {@link #MAX_CACHE_BYTES}. */
     private static final int HEAP_PER_CACHE = 16;
@@ -85,6 +93,9 @@ public final class StateQueries {
     private final Background background;
     private final long maxGroupBytes;
     private final StateCatalog catalog;
+    private final SnapshotReaders readers;
+    private final BlockCache blocks;
+    private final TaskLimit leases = new TaskLimit(MAX_LEASES);
     private final GroupCache<GroupState> cache;
     private final TaskLimit tasks = new TaskLimit(MAX_TASKS);
     private final TaskLimit loads = new TaskLimit(MAX_LOADS);
@@ -125,11 +136,14 @@ public final class StateQueries {
             Plan plan,
             Types types,
             Supplier<Promise<Optional<Snapshot>>> latest,
+            SnapshotReaders readers,
             Background background,
             long memoryBytes) {
         this.plan = plan;
         this.types = types;
         this.latest = latest;
+        this.readers = readers;
+        this.blocks = new BlockCache(Math.min(memoryBytes / HEAP_PER_CACHE, MAX_CACHE_BYTES) / 2);
         this.background = background;
         this.maxGroupBytes = memoryBytes / HEAP_PER_GROUP;
         this.catalog = new StateCatalog(plan, types);
@@ -196,14 +210,59 @@ public final class StateQueries {
 
     /** Answers from a snapshot. If that fails and there is a newer one by now, it may have been deleted. */
     private <R> Promise<R> attempt(Lookup<R> lookup, Snapshot snapshot, int attempts) {
-        return after(index(snapshot, lookup.reader.name()), index -> read(lookup, snapshot.id(), index))
-                .then(outcome -> attempts > 1 && isUnavailable(outcome)
-                        ? after(
-                                latestSnapshot(),
-                                last -> last.id() == snapshot.id()
-                                        ? Promise.of(outcome)
-                                        : attempt(lookup, last, attempts - 1))
-                        : Promise.of(outcome));
+        return read(lookup, snapshot)
+                .then(outcome -> retry(lookup, new Attempt<>(snapshot.id(), outcome), attempts - 1));
+    }
+
+    private record Attempt<R>(long snapshot, Outcome<R> outcome) {}
+
+    private <R> Promise<R> retry(Lookup<R> lookup, Attempt<R> previous, int attempts) {
+        if (attempts == 0 || !isUnavailable(previous.outcome)) {
+            return Promise.of(previous.outcome);
+        }
+        return after(latestSnapshot(), last -> {
+            if (last.id() == previous.snapshot) {
+                return Promise.of(previous.outcome);
+            }
+            return MAX_ATTEMPTS - attempts < ATTEMPTS_WITHOUT_LEASE
+                    ? attempt(lookup, last, attempts)
+                    : after(leases.run(() -> readLeased(lookup)), next -> retry(lookup, next, attempts - 1));
+        });
+    }
+
+    private <R> Promise<Attempt<R>> readLeased(Lookup<R> lookup) {
+        return after(latestSnapshot(), snapshot -> {
+            var reading = read(lookup, snapshot);
+            readers.lease(snapshot.id(), reading);
+            return reading.then(outcome -> Promise.of(new Outcome.Ok<>(new Attempt<>(snapshot.id(), outcome))));
+        });
+    }
+
+    private <R> Promise<R> read(Lookup<R> lookup, Snapshot snapshot) {
+        return after(index(snapshot, lookup.reader.name()), index -> read(lookup, snapshot.id(), index));
+    }
+
+    private Promise<StoredSnapshot> open(Snapshot snapshot) {
+        return StoredSnapshot.open(snapshot.store, snapshot.committed).map(stored -> {
+            for (var part : stored.parts()) {
+                part.image().ifPresent(image -> part.readFilesFrom(blocks.over(image, snapshot.store::read)));
+            }
+            return stored;
+        });
+    }
+
+    /** Reads the sections of a group, and reports any damage. */
+    private Promise<List<byte[]>> sectionsOf(OperatorIndex.StoredGroup group, long snapshot) {
+        var sections = all(group.read());
+        sections.whenDone(outcome -> Outcomes.error(outcome)
+                .filter(error -> error.code().equals(SnapshotStore.DAMAGED))
+                .ifPresent(error -> {
+                    blocks.clear();
+                    var objects = group.chain().stream()
+                            .flatMap(section -> DamagedObjects.behind(group.part(), section).stream());
+                    readers.report(new DamagedObjects.Damage(snapshot, objects.toList(), error.text()));
+                }));
+        return sections;
     }
 
     private static boolean isUnavailable(Outcome<?> outcome) {
@@ -222,7 +281,7 @@ public final class StateQueries {
             return known;
         }
         var index = after(
-                fromStore(StoredSnapshot.open(snapshot.store, snapshot.committed), snapshot.id()),
+                fromStore(open(snapshot), snapshot.id()),
                 stored -> after(
                         fromStore(all(OperatorIndex.readDescription(stored, operator)), snapshot.id()),
                         description ->
@@ -297,7 +356,8 @@ public final class StateQueries {
         }
 
         private Promise<RangeResult> scan(List<OperatorIndex.StoredGroup> groups) {
-            var reads = groups.stream().map(group -> all(group.read())).toList();
+            var reads =
+                    groups.stream().map(group -> sectionsOf(group, snapshot)).toList();
             return after(
                     fromStore(all(reads), snapshot),
                     stored -> inBackground(() -> {
@@ -321,7 +381,7 @@ public final class StateQueries {
             return tooLarge(reader, bytes);
         }
         Supplier<Promise<GroupState>> load = () -> after(
-                fromStore(all(stored.read()), snapshot),
+                fromStore(sectionsOf(stored, snapshot), snapshot),
                 sections -> inBackground(() -> decode(reader, sections, snapshot)));
         return cache.get(stored.chain(), bytes, () -> loads.run(load));
     }

@@ -122,4 +122,9 @@ record FencedWorkerOutput(
     public void ended(long version) {
         reports.add("ended", new Report.Ended(generation, version));
     }
+
+    @Override
+    public boolean isDamaged(String object) {
+        return parts.damaged().contains(object);
+    }
 }

@@ -14,6 +14,7 @@ import dev.gyre.stream.control.Request;
 import dev.gyre.stream.control.Solicitation;
 import dev.gyre.stream.monitor.MetricsReport;
 import dev.gyre.stream.transport.Frame;
+import java.util.List;
 import java.util.Optional;
 
 /** The messages that the nodes of a job exchange, and the general form of client requests. */
@@ -75,10 +76,14 @@ public sealed interface JobMessage {
     record JobSavepoint(String folder) implements JobMessage {}
 
     /**
-     * A lease on a snapshot that the sender is copying. The leader does not retire the snapshot while the lease lasts.
+     * A lease on a snapshot that the sender is reading. The leader does not retire the snapshot while the lease lasts.
      */
     @Requires(Role.MEMBER)
     record JobSnapshotInUse(long snapshot) implements JobMessage {}
+
+    /** The news that one of some objects of a snapshot is damaged. Nodes before release 0.4.0 drop it, and repair nothing. */
+    @Requires(Role.MEMBER)
+    record JobSnapshotDamaged(long snapshot, List<String> objects, String reason) implements JobMessage {}
 
     /**
      * The reply to {@link Asked} or {@link JobSavepoint}, and the form in which a node passes answers around.

@@ -20,6 +20,7 @@ import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.raft.core.RoleName;
 import dev.gyre.raft.storage.EntryCodec;
 import dev.gyre.stream.autoscale.AutoscalerSettings;
+import dev.gyre.stream.checkpoint.DamagedObjects;
 import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.checkpoint.PartChecks;
 import dev.gyre.stream.checkpoint.SnapshotParts;
@@ -89,6 +90,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private final Deployment deployment;
     private final CoordinatorConnection connection;
     private final RequestTracker requests;
+    private final ReaderMessages readers;
     private final SavepointWriter savepoints;
     private final StateQueries queries;
     private final JobLog jobLog;
@@ -189,9 +191,11 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 settings.watcher()::failed);
         coordinator.passThrough(stores.gate());
         this.parts = new SnapshotParts(stores, deployment::workerId);
-        this.savepoints = new SavepointWriter(numbered, state, stores, deployment.allowsAnyServer(), this::submit);
+        this.readers = new ReaderMessages(numbered, state, parts);
+        this.savepoints =
+                new SavepointWriter(numbered, state, stores, readers, deployment.allowsAnyServer(), this::submit);
         this.queries = new StateQueries(
-                settings.plan(), settings.types(), this::latestSnapshot, node::background, node.memoryBytes());
+                settings.plan(), settings.types(), this::latestSnapshot, readers, node::background, node.memoryBytes());
         this.monitor = new JobMonitor(
                 numbered,
                 settings.plan(),
@@ -296,7 +300,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
                 monitor.tick();
                 snapshotWatch.tick(node.nowNanos());
                 autoscaler.ifPresent(driver -> driver.tick(isLeader() && supervisor.hasBegun()));
-                savepoints.renewLease();
+                readers.tick();
                 if (supervisor.hasBegun()) {
                     parts.tick(state, node.nowNanos());
                     stores.watchFolder(isLeader());
@@ -353,7 +357,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
             case JobMessage.JobSavepoint(var folder) ->
                 savepoints.write(folder).whenDone(answer -> node.network().reply(message, answer.orThrow()));
             case JobMessage.JobSnapshotInUse(long snapshot) ->
-                coordinator.keep(snapshot, node.nowNanos() + SavepointWriter.LEASE.toNanos());
+                coordinator.keep(snapshot, node.nowNanos() + ReaderMessages.LEASE.toNanos());
+            case JobMessage.JobSnapshotDamaged(long snapshot, var objects, var reason) ->
+                parts.damaged().add(new DamagedObjects.Damage(snapshot, objects, reason));
             case JobMessage.JobLastCommit(long snapshot) ->
                 node.network().reply(message, supervisor.lastCommit(snapshot));
             case JobMessage.JobLastCommitOk reply -> throw notARequest();
@@ -507,6 +513,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         initialSavepoint.notice().ifPresent(notices::add);
         stores.notice().ifPresent(notices::add);
         stores.folderNotice().ifPresent(notices::add);
+        parts.damaged().notice().ifPresent(notices::add);
         // A host that keeps no health does not have it among its problems.
         snapshotWatch.notice().filter(overdue -> !notices.contains(overdue)).ifPresent(notices::add);
         notices.addAll(supervisor.notices());

@@ -8,8 +8,12 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.stream.async.Promises;
+import dev.gyre.stream.checkpoint.DamagedObjects;
+import dev.gyre.stream.checkpoint.FileChecksums;
 import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.checkpoint.SavepointOutput;
+import dev.gyre.stream.checkpoint.SnapshotReaders;
 import dev.gyre.stream.checkpoint.SnapshotRouter;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.CommittedSnapshot;
@@ -22,7 +26,6 @@ import dev.gyre.stream.snapshot.Background;
 import dev.gyre.stream.snapshot.SnapshotPart;
 import dev.gyre.stream.snapshot.SnapshotStore;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -30,22 +33,21 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The writer of savepoints at the node that receives the request. It triggers a snapshot, and copies it from the
  * snapshot store into a folder or a bucket while the job keeps running. One savepoint is written at a time. A snapshot
- * shares files with earlier ones, which may have been damaged since, so all of it is first read as a restore would read
- * it.
+ * shares files with earlier ones, which may have been damaged since, so all checksums are compared:
+ * those of sections first, and those of the files of databases while they are copied.
  *
- * <p>During the copy this node keeps renewing a lease on the snapshot at all nodes, so that no leader retires it. If
- * this node dies, the lease simply expires. If the snapshot is retired nevertheless, the copy fails and gets no
+ * <p>The snapshot is leased during the copy. If the snapshot is retired nevertheless, the copy fails and gets no
  * manifest.
  */
 final class SavepointWriter {
-    /** How long a snapshot is kept after a renewal: several ticks of any job. */
-    static final Duration LEASE = Duration.ofSeconds(5);
 
     /** The size of one read. It takes a few milliseconds on the node's thread. */
     private static final int PIECE_BYTES = 4 << 20;
@@ -56,6 +58,7 @@ final class SavepointWriter {
     private final NodeContext<JobMessage, ?> node;
     private final ControlState state;
     private final SnapshotRouter store;
+    private final SnapshotReaders readers;
     private final boolean allowsAnyServer;
     private final Function<Request, Promise<Answered>> job;
     private @Nullable Copy current;
@@ -64,11 +67,13 @@ final class SavepointWriter {
             NodeContext<JobMessage, ?> node,
             ControlState state,
             SnapshotRouter store,
+            SnapshotReaders readers,
             boolean allowsAnyServer,
             Function<Request, Promise<Answered>> job) {
         this.node = node;
         this.state = state;
         this.store = store;
+        this.readers = readers;
         this.allowsAnyServer = allowsAnyServer;
         this.job = job;
     }
@@ -143,13 +148,6 @@ final class SavepointWriter {
         return Promise.of(new Outcome.Ok<>(Answered.refused(id, reason)));
     }
 
-    void renewLease() {
-        if (current != null && current.inUse.isPresent()) {
-            var message = new JobMessage.JobSnapshotInUse(current.inUse.getAsLong());
-            node.nodeIds().forEach(each -> node.network().send(each, message));
-        }
-    }
-
     private final class Copy {
         private final String id;
         private final SavepointOutput folder;
@@ -159,6 +157,9 @@ final class SavepointWriter {
 
         private OptionalLong inUse = OptionalLong.empty();
         private boolean hasFolder;
+
+        /** The checksum of what has been copied of the current object. */
+        private final CRC32C checksum = new CRC32C();
 
         Copy(String id, SavepointOutput folder) {
             this.id = id;
@@ -181,7 +182,7 @@ final class SavepointWriter {
             } else {
                 var snapshot = state.lastCommitted().orElseThrow();
                 inUse = OptionalLong.of(snapshot.snapshot());
-                renewLease();
+                readers.lease(snapshot.snapshot(), answer);
                 after(folder.create(dataFolders()), made -> {
                     hasFolder = true;
                     measure(snapshot, 0);
@@ -197,23 +198,34 @@ final class SavepointWriter {
             var part = snapshot.parts().get(next);
             part.older().forEach(object -> ends.putIfAbsent(object, 0L));
             ends.put(part.object(), part.bytes());
-            after(SnapshotPart.open(store, new SnapshotStore.Stored(part.object(), part.bytes())), index -> {
-                index.sections().forEach(ref -> ends.merge(ref.object(), ref.offset() + ref.length(), Math::max));
-                index.image().ifPresent(image -> image.files().forEach(file -> ends.put(file.object(), file.size())));
-                verify(index, 0, () -> measure(snapshot, next + 1));
-            });
+            after(
+                    watched(
+                            SnapshotPart.open(store, new SnapshotStore.Stored(part.object(), part.bytes())),
+                            () -> List.of(part.object())),
+                    index -> {
+                        index.sections()
+                                .forEach(ref -> ends.merge(ref.object(), ref.offset() + ref.length(), Math::max));
+                        index.image()
+                                .ifPresent(
+                                        image -> image.files().forEach(file -> ends.put(file.object(), file.size())));
+                        verify(index, 0, () -> measure(snapshot, next + 1));
+                    });
         }
 
         /** Reads the sections of a part from a position on, which compares their checksums, and yields between pieces. */
         private void verify(SnapshotPart part, int from, Runnable onIntact) {
             var reads = new ArrayList<Promise<Integer>>();
             long bytes = 0;
+            boolean readsRows = !part.image().map(FileChecksums::cover).orElse(true);
             for (var section : part.sections().subList(from, part.sections().size())) {
                 if (bytes >= PIECE_BYTES || reads.size() == MAX_VERIFIED_SECTIONS) {
                     break;
                 }
-                bytes += part.lengthOf(section);
-                reads.add(part.read(section).map(content -> content.length));
+                bytes += readsRows ? part.lengthOf(section) : section.length();
+                var read = readsRows
+                        ? watched(part.read(section), () -> DamagedObjects.behind(part, section))
+                        : watched(part.readStored(section), () -> List.of(section.object()));
+                reads.add(read.map(content -> content.length));
             }
             int next = from + reads.size();
             after(all(reads), lengths -> {
@@ -237,15 +249,36 @@ final class SavepointWriter {
             }
             var object = ends.firstKey();
             int length = (int) Math.min(PIECE_BYTES, ends.firstEntry().getValue() - offset);
+            boolean isLast = offset + length == ends.firstEntry().getValue();
             after(
-                    store.read(object, offset, length),
+                    watched(read(object, offset, length, isLast), () -> List.of(object)),
                     piece -> after(
-                            folder.write(
-                                    object,
-                                    offset,
-                                    piece,
-                                    offset + length == ends.firstEntry().getValue()),
+                            folder.write(object, offset, piece, isLast),
                             reached -> copy(snapshot, ends.remove(object, reached) ? 0 : reached)));
+        }
+
+        private Promise<byte[]> read(String object, long offset, int length, boolean isLast) {
+            if (offset == 0) {
+                checksum.reset();
+            }
+            return Promises.after(store.read(object, offset, length), piece -> {
+                checksum.update(piece);
+                return Promise.of(
+                        isLast && !FileChecksums.allows(object, checksum.getValue())
+                                ? new Outcome.Failed<>(
+                                        new RpcError(SnapshotStore.DAMAGED, object + " is damaged: checksum mismatch"))
+                                : new Outcome.Ok<>(piece));
+            });
+        }
+
+        /** Reports the objects of a read that finds them corrupt, missing or too short. */
+        private <T> Promise<T> watched(Promise<T> read, Supplier<List<String>> objects) {
+            var codes = List.of(SnapshotStore.DAMAGED, ErrorCode.KEY_DOES_NOT_EXIST, ErrorCode.PRECONDITION_FAILED);
+            read.whenDone(outcome -> Outcomes.error(outcome)
+                    .filter(error -> codes.contains(error.code()))
+                    .ifPresent(error -> readers.report(
+                            new DamagedObjects.Damage(inUse.orElseThrow(), objects.get(), error.text()))));
+            return read;
         }
 
         <T> void after(Promise<T> step, Consumer<T> next) {

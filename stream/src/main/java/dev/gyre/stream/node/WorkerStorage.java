@@ -2,35 +2,32 @@ package dev.gyre.stream.node;
 
 import dev.gyre.stream.checkpoint.DatabaseFiles;
 import dev.gyre.stream.graph.Plan;
-import dev.gyre.stream.snapshot.Background;
-import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.state.DiskState;
 import dev.gyre.stream.transport.EncodedState;
 import dev.gyre.stream.transport.Frame;
 import dev.gyre.stream.transport.TransportMode;
 import dev.gyre.stream.worker.Worker;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The lease of a node's worker on the job's state on disk. For a job with state on the heap, it does nothing. */
 final class WorkerStorage {
     private final JobNodeSettings settings;
-    private final SnapshotStore store;
-    private final Background background;
+    private final BiFunction<DiskState.Lease, Integer, DatabaseFiles> filesOfWorker;
     private DiskState.@Nullable Lease lease;
     private Optional<DatabaseFiles> files = Optional.empty();
 
-    WorkerStorage(JobNodeSettings settings, SnapshotStore store, Background background) {
+    WorkerStorage(JobNodeSettings settings, BiFunction<DiskState.Lease, Integer, DatabaseFiles> filesOfWorker) {
         this.settings = settings;
-        this.store = store;
-        this.background = background;
+        this.filesOfWorker = filesOfWorker;
     }
 
     /** Opens the storage for a new worker. Nothing is written to the disk yet. */
     void open(long generation, int workerId) {
         close();
         lease = settings.plan().disk().map(disk -> disk.open(generation)).orElse(null);
-        files = Optional.ofNullable(lease).map(held -> new DatabaseFiles(held, workerId, store, background));
+        files = Optional.ofNullable(lease).map(held -> filesOfWorker.apply(held, workerId));
     }
 
     /** Returns the files of the worker's database in the snapshot store, if its state is on disk. */

@@ -5,6 +5,7 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.Timer;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
+import dev.gyre.stream.checkpoint.DatabaseFiles;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.checkpoint.SnapshotOrigin;
 import dev.gyre.stream.checkpoint.SnapshotParts;
@@ -146,7 +147,9 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
         this.incarnation = new WorkerIncarnation(state, this::id, program);
 
         this.heap = new HeapWatch(settings.types(), settings.plan().disk().isPresent());
-        this.storage = new WorkerStorage(settings, parts.store(), node::background);
+        this.storage = new WorkerStorage(
+                settings,
+                (lease, id) -> new DatabaseFiles(lease, id, stores, parts.damaged(), node::background, node::nowNanos));
         this.steps = new StepScheduler(node::nowNanos, delay -> node.timers().after(delay, new Signal.Turn()));
         Supplier<Timer> transportTimer = () -> node.timers().after(Duration.ZERO, new Signal.Carry());
         this.transport = settings.transportMode()
@@ -336,7 +339,10 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
             if (elapsed.compareTo(NOTABLE_RESTORE) >= 0 && !reports.hasFailed()) {
                 findings.add(JobProblem.RESTORE_SLOW.problem(
                         "node " + node.nodeId() + " has been restoring its state from a snapshot for "
-                                + elapsed.toSeconds() + " s, and processes no records until it is done"));
+                                + elapsed.toSeconds() + " s, and processes no records until it is done"
+                                + storage.files()
+                                        .map(files -> " (" + files.progress() + ")")
+                                        .orElse("")));
             }
         });
         return findings;
@@ -465,7 +471,10 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
                 withWorker(ofGeneration, current -> current.snapshot(operation.snapshot(), SnapshotKind.of(operation)));
             case Decision.SnapshotCommitted(var snapshot) -> committed(snapshot);
             case Decision.SnapshotAborted(var ofGeneration, var snapshot, var reason) ->
-                withWorker(ofGeneration, current -> current.snapshotAborted(snapshot));
+                withWorker(ofGeneration, current -> {
+                    current.snapshotAborted(snapshot);
+                    storage.files().ifPresent(files -> files.aborted(snapshot));
+                });
             case Decision.SnapshotRetired retired -> {}
             case Decision.RescaleBegun begun -> rescale(begun.generation(), RescaleInstruction.of(begun));
             case Decision.RescaleCommitted committed -> rescaled(committed);

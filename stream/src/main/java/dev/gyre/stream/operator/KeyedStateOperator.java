@@ -23,6 +23,7 @@ import dev.gyre.stream.state.TypeCheck;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -573,6 +574,22 @@ public abstract class KeyedStateOperator<G extends GroupState> extends Operator 
         }
         return state;
     }
+
+    /** Like {@link #read(List)}, but may leave work for {@link GroupState#readMore}. */
+    public GroupState beginReading(List<ValueReader> sections) {
+        return read(sections);
+    }
+
+    /**
+     * Returns facts about the owned groups that spare the next restore some work. A snapshot stores them beside the {@linkplain
+     * #types types}, and any reader may ignore them.
+     */
+    public List<String> hints() {
+        return List.of();
+    }
+
+    /** Receives the {@link #hints} of all workers among other facts, after the groups have been restored as they were. */
+    public void useHints(Collection<String> facts) {}
 
     /** Applies an incremental section, which may hold the changes of several snapshots. */
     private G readFolded(G state, ValueReader in) {

@@ -82,8 +82,9 @@ public abstract class Operator {
 
     /**
      * Does a part of the work for a watermark that is about to be passed to {@link #watermark}, so that the worker can
-     * attend to other things. No record or other event may come in between. The first window, join or timer
-     * of a chain does the work. Only keyed operators that ignore watermarks can precede it in its stage.
+     * attend to other things. No record or other event may come in between. The first window, join or timer of a chain does
+     * the work, and a process function then passes the call on. Otherwise only keyed operators that ignore watermarks can
+     * precede it in its stage.
      *
      * @return whether more work can be done in this way
      */

@@ -1,5 +1,6 @@
 package dev.gyre.stream.operator;
 
+import dev.gyre.core.types.Immutability;
 import dev.gyre.stream.api.KeyedFunction;
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.State;
@@ -28,6 +29,9 @@ public final class Stateful extends KeyedStateOperator<SlotTable>
     private long time;
     private long emitted;
 
+    /** Whether the function has read the state and not set it since, and so may have modified it in place. */
+    private boolean isLent;
+
     public Stateful(
             String name,
             int groups,
@@ -48,21 +52,28 @@ public final class Stateful extends KeyedStateOperator<SlotTable>
         key = recordKey;
         hash = recordHash;
         time = recordTime;
+        isLent = false;
         function.apply(recordKey, value, this, this);
+        if (isLent && slot >= 0 && !Immutability.isValue(table.value(slot))) {
+            table.modified(slot, table.value(slot));
+        }
     }
 
     @Override
     public Optional<Object> get() {
+        isLent = true;
         return slot < 0 ? Optional.empty() : Optional.of(table.value(slot));
     }
 
     @Override
     public Object orElse(Object other) {
+        isLent = true;
         return slot < 0 ? copier.copyDefault(other) : table.value(slot);
     }
 
     @Override
     public void set(Object state) {
+        isLent = false;
         if (slot >= 0) {
             table.set(slot, state);
         } else {

@@ -3,7 +3,9 @@ package dev.gyre.stream.process;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.StateSpec;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** The methods by which Gyre's own process functions take part in the work of their operator. */
 public interface BuiltInFunction {
@@ -46,9 +48,9 @@ public interface BuiltInFunction {
         return false;
     }
 
-    /** Returns whether {@link #onRestored} has to be called. */
-    default boolean visitsRestoredKeys() {
-        return false;
+    /** Returns the retention that {@link #onRestored} applies, if any. Keys that are known to have it are not visited. */
+    default Optional<Duration> retentionOfKeys() {
+        return Optional.empty();
     }
 
     /** Is called for each restored key at the first watermark, which is the time of the call. It must not emit. */

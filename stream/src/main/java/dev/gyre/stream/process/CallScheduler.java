@@ -151,7 +151,8 @@ final class CallScheduler {
         this.marks = definition.marks();
         this.isOrdered = definition.isOrdered();
         this.firesTimersAtEnd = function.firesTimersAtEnd();
-        this.visitsRestoredKeys = function instanceof BuiltInFunction own && own.visitsRestoredKeys();
+        this.visitsRestoredKeys =
+                function instanceof BuiltInFunction own && own.retentionOfKeys().isPresent();
         this.setsMarks = isOrdered && !definition.treatsLate(Late.DROP);
         this.plausibleThrough =
                 FutureLimits.plausibleAfter(NO_TIME, definition.surroundings().maxLead());
@@ -236,7 +237,7 @@ final class CallScheduler {
     /** Does all remaining work for a watermark. */
     void reach(long time) {
         while (approach(time)) {
-            // Only the first such operator of a stage is approached in portions.
+            // An operator behind a window of its stage has not been approached in portions.
         }
         drainedGroups = 0;
         cause = Cause.WATERMARK;
@@ -327,8 +328,7 @@ final class CallScheduler {
     }
 
     private boolean drainBefore(ProcessGroup group, long time, long reached) {
-        visitRestored(group, reached);
-        boolean isDone = drain(group, time - 1, time - 1, reached);
+        boolean isDone = visitRestored(group, reached) && drain(group, time - 1, time - 1, reached);
         updateDue(group);
         return isDone;
     }
@@ -344,8 +344,7 @@ final class CallScheduler {
     }
 
     private boolean advanceTo(ProcessGroup group, long time) {
-        visitRestored(group, time);
-        if (!drain(group, time, time, time) || !sweep(group, time)) {
+        if (!visitRestored(group, time) || !drain(group, time, time, time) || !sweep(group, time)) {
             return false;
         }
         if (isOrdered && group.mayHaveMarks) {
@@ -355,14 +354,24 @@ final class CallScheduler {
         return true;
     }
 
-    private void visitRestored(ProcessGroup group, long time) {
-        if (group.isRestored && visitsRestoredKeys) {
-            group.store.forEachKey((key, hash) -> {
-                cursor.moveTo(group, key, hash, time);
-                calls.restore();
-            });
+    private boolean visitRestored(ProcessGroup group, long time) {
+        group.isRestored = group.isRestored && visitsRestoredKeys && !visitKeys(group, time, calls::restore);
+        return !group.isRestored;
+    }
+
+    /** Makes a call for each key of a group, and returns false if the portion is used up first. */
+    private boolean visitKeys(ProcessGroup group, long time, Runnable call) {
+        if (callsLeft <= 0) {
+            return false;
         }
-        group.isRestored = false;
+        var scan = group.scan == null ? group.store.scanKeys() : group.scan;
+        boolean hasMore = scan.next(callsLeft, (key, hash) -> {
+            cursor.moveTo(group, key, hash, time);
+            callsLeft--;
+            call.run();
+        });
+        group.scan = hasMore ? scan : null;
+        return !hasMore;
     }
 
     private boolean advanceToEnd(ProcessGroup group) {
@@ -371,11 +380,7 @@ final class CallScheduler {
         }
         if (definition.handlesEnd()) {
             long time = Math.max(Math.max(group.latest, group.position), earliestOutput(group));
-            group.store.forEachKey((key, hash) -> {
-                cursor.moveTo(group, key, hash, time);
-                callsLeft--;
-                calls.end(reached(group));
-            });
+            return visitKeys(group, time, () -> calls.end(reached(group)));
         }
         return true;
     }

@@ -3,6 +3,7 @@ package dev.gyre.stream.process;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.operator.StateCopier;
+import dev.gyre.stream.state.IncrementalState;
 import dev.gyre.stream.state.OrderedStore;
 import dev.gyre.stream.state.StoreUpdates;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,7 @@ final class Cursor {
     long watermark = Operator.NO_TIME;
 
     final ExpiryCounts expiries = new ExpiryCounts();
+    final LentValues lent = new LentValues();
 
     /** The references that change with each call. */
     private static final class Place {
@@ -87,5 +89,10 @@ final class Cursor {
     void addTimer(int column, long timerTime, long tag) {
         updates().addTimer(column, timerTime, tag, null);
         place.group.nextDue = Math.min(place.group.nextDue, timerTime);
+    }
+
+    /** Returns whether the function works on the very objects that the store keeps, and not on copies or a cache. */
+    boolean sharesObjects() {
+        return undoLog == null && store() instanceof IncrementalState;
     }
 }

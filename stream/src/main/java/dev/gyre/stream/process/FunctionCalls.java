@@ -16,6 +16,9 @@ public class FunctionCalls extends ProcessOperator {
     private final KeyedProcess<Object, Object> function;
     private final boolean hasTwoInputs;
 
+    /** False for the functions behind tables and joins, which store all that they modify. */
+    private final boolean mayModifyInPlace;
+
     public FunctionCalls(
             ProcessDefinition definition,
             KeyedProcess<Object, Object> function,
@@ -25,6 +28,7 @@ public class FunctionCalls extends ProcessOperator {
             Operator next) {
         super(definition, function, groups, backend, types, next);
         this.function = function;
+        this.mayModifyInPlace = !function.getClass().getPackageName().equals("dev.gyre.stream.table");
         this.hasTwoInputs = definition.inputs().size() == 2;
     }
 
@@ -56,33 +60,57 @@ public class FunctionCalls extends ProcessOperator {
 
     @Override
     void callRecord(int side, Object record) {
-        if (!hasTwoInputs) {
-            ofOneInput().onRecord(record, this);
-        } else if (side == LEFT) {
-            ofTwoInputs().onLeft(record, this);
-        } else {
-            ofTwoInputs().onRight(record, this);
+        beginCall();
+        try {
+            if (!hasTwoInputs) {
+                ofOneInput().onRecord(record, this);
+            } else if (side == LEFT) {
+                ofTwoInputs().onLeft(record, this);
+            } else {
+                ofTwoInputs().onRight(record, this);
+            }
+            cursor.lent.returnTo(cursor.updates());
+        } finally {
+            cursor.lent.close();
         }
     }
 
     @Override
     boolean callRecords(List<Object> lefts, List<Object> rights) {
-        if (hasTwoInputs) {
-            ofTwoInputs().onRecords(lefts, rights, this);
-        } else {
-            ofOneInput().onRecords(lefts, this);
+        beginCall();
+        try {
+            if (hasTwoInputs) {
+                ofTwoInputs().onRecords(lefts, rights, this);
+            } else {
+                ofOneInput().onRecords(lefts, this);
+            }
+            cursor.lent.returnTo(cursor.updates());
+        } finally {
+            cursor.lent.close();
         }
         return true;
     }
 
     @Override
     void callTimer(long time) {
-        function.onTimer(time, this);
+        beginCall();
+        try {
+            function.onTimer(time, this);
+            cursor.lent.returnTo(cursor.updates());
+        } finally {
+            cursor.lent.close();
+        }
     }
 
     @Override
     void callEnd() {
-        function.onEnd(this);
+        beginCall();
+        try {
+            function.onEnd(this);
+            cursor.lent.returnTo(cursor.updates());
+        } finally {
+            cursor.lent.close();
+        }
     }
 
     @Override
@@ -93,5 +121,11 @@ public class FunctionCalls extends ProcessOperator {
     @Override
     public void emit(Object value, long time) {
         next.record(key(), countOutput(), asOutput(value), time);
+    }
+
+    private void beginCall() {
+        if (mayModifyInPlace) {
+            cursor.lent.open();
+        }
     }
 }

@@ -20,7 +20,7 @@ final class MapView extends StateView implements MapState<Object, Object> {
 
     @Override
     public Optional<Object> get(Object key) {
-        return Optional.ofNullable(read(cursor.store().get(column, checked(key))));
+        return Optional.ofNullable(read(key, cursor.store().get(column, checked(key))));
     }
 
     @Override

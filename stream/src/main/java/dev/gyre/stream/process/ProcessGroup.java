@@ -6,8 +6,10 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.state.GroupStates;
 import dev.gyre.stream.state.KeyMove;
 import dev.gyre.stream.state.KeyMover;
+import dev.gyre.stream.state.KeyScan;
 import dev.gyre.stream.state.OrderedStore;
 import dev.gyre.stream.state.StoreGroup;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one key group of a {@link ProcessOperator}: a store and three numbers. A group whose store is empty is
@@ -37,8 +39,11 @@ final class ProcessGroup implements StoreGroup {
     /** False if no key has one of the {@link AheadMarks}. */
     boolean mayHaveMarks = true;
 
-    /** Whether the keys stem from a snapshot, and no watermark has come since. */
+    /** Whether the keys may have been stored under another retention, and have yet to be visited. */
     boolean isRestored;
+
+    /** The visit of the keys that a watermark has begun, until it is complete. */
+    @Nullable KeyScan scan;
 
     ProcessGroup(OrderedStore store) {
         this.store = store;
@@ -81,11 +86,26 @@ final class ProcessGroup implements StoreGroup {
 
     /** Applies a section whose first number has been read. */
     void read(long storedWatermark, ValueReader in) {
+        readHeader(storedWatermark, in);
+        store.readFrom(in);
+    }
+
+    /** Begins to read a section with the whole group. */
+    void beginReading(ValueReader in) {
+        readHeader(GroupStates.readLong(in), in);
+        store.beginReading(in);
+    }
+
+    @Override
+    public boolean readMore() {
+        return store.readMore();
+    }
+
+    private void readHeader(long storedWatermark, ValueReader in) {
         isRestored = true;
         watermark = storedWatermark;
         latest = GroupStates.readLong(in);
         sequence = GroupStates.readLong(in);
-        store.readFrom(in);
     }
 
     @Override

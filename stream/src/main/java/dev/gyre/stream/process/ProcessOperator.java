@@ -30,8 +30,11 @@ import dev.gyre.stream.state.TypeCheck;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -310,7 +313,7 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
 
     @Override
     public final boolean approachWatermark(long time) {
-        return scheduler.approach(time);
+        return scheduler.approach(time) || (time > lastForwarded && next.approachWatermark(time));
     }
 
     @Override
@@ -722,5 +725,54 @@ public abstract class ProcessOperator extends KeyedStateOperator<ProcessGroup>
     @Override
     public final long lateRecords() {
         return late;
+    }
+
+    @Override
+    public final GroupState beginReading(List<ValueReader> sections) {
+        if (sections.size() > 1) {
+            return read(sections);
+        }
+        var group = create();
+        group.beginReading(sections.getFirst());
+        return group;
+    }
+
+    /** Returns the beginning of the hint that lists the groups whose keys all have the function's retention. */
+    private Optional<String> retentionHint() {
+        return Optional.ofNullable(builtIn)
+                .flatMap(BuiltInFunction::retentionOfKeys)
+                .map(time -> "retained " + time + " ");
+    }
+
+    @Override
+    public final List<String> hints() {
+        return retentionHint()
+                .map(prefix -> List.of(
+                        prefix + HexFormat.of().formatHex(visitedGroups().toByteArray())))
+                .orElse(List.of());
+    }
+
+    private BitSet visitedGroups() {
+        var visited = new BitSet();
+        for (int index = 0; index < groupCount(); index++) {
+            var group = owned(index);
+            visited.set(index, group != null && !group.isRestored);
+        }
+        return visited;
+    }
+
+    @Override
+    public final void useHints(Collection<String> facts) {
+        retentionHint()
+                .ifPresent(prefix -> facts.stream()
+                        .filter(fact -> fact.startsWith(prefix))
+                        .flatMapToInt(fact ->
+                                BitSet.valueOf(HexFormat.of().parseHex(fact, prefix.length(), fact.length())).stream())
+                        .forEach(index -> {
+                            var group = index < groupCount() ? owned(index) : null;
+                            if (group != null) {
+                                group.isRestored = false;
+                            }
+                        }));
     }
 }

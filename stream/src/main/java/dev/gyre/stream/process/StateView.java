@@ -98,7 +98,7 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
     final void putEntry(Object key, Object value) {
         var stored = toStored(value);
         var counts = uncount(key);
-        cursor.updates().put(column, key, stored);
+        write(key, value, stored);
         if (counts != null) {
             counts.add(expiryOf(stored), 1);
         }
@@ -106,11 +106,13 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
 
     final void removeEntry(Object key) {
         uncount(key);
+        cursor.lent.forget(column, key);
         cursor.updates().remove(column, key);
     }
 
     final void clearEntries() {
         cursor.expiries.forget(column, cursor.key());
+        cursor.lent.forgetAll(column);
         cursor.updates().clear(column);
     }
 
@@ -126,17 +128,49 @@ abstract sealed class StateView permits ValueView, MapView, ListView {
         return counts;
     }
 
-    /** Like {@link #fromStored}, but copies a mutable value if a change that is made in place might have to be undone. */
-    final @Nullable Object read(@Nullable Object stored) {
+    /** Stores a value, or with a sort key an entry. */
+    final void write(@Nullable Object sortKey, Object value, Object stored) {
+        LentValues.store(column, sortKey, stored, cursor.updates());
+        if (cursor.lent.mayChange(value) && !cursor.sharesObjects()) {
+            cursor.lent.add(column, sortKey, stored, cursor.updates());
+        } else {
+            cursor.lent.forget(column, sortKey);
+        }
+    }
+
+    /**
+     * Like {@link #fromStored}, for a value that the function may modify in place. It counts as changed, and is copied if the
+     * call might have to be undone.
+     */
+    final @Nullable Object read(@Nullable Object sortKey, @Nullable Object stored) {
         var value = fromStored(stored);
-        return value != null && cursor.isGuarded() ? cursor.copier.copyState(value) : value;
+        if (stored == null || value == null) {
+            return null;
+        }
+        if (!cursor.lent.mayChange(value)) {
+            return copyIfGuarded(value);
+        }
+        if (cursor.sharesObjects()) {
+            LentValues.store(column, sortKey, stored, cursor.store());
+            return value;
+        }
+        var lent = cursor.lent.find(column, sortKey);
+        if (lent == null) {
+            lent = timeToLive == 0 ? copyIfGuarded(value) : Map.entry(expiryOf(stored), copyIfGuarded(value));
+        }
+        cursor.lent.add(column, sortKey, lent, cursor.updates());
+        return fromStored(lent);
+    }
+
+    private Object copyIfGuarded(Object value) {
+        return cursor.isGuarded() ? cursor.copier.copyState(value) : value;
     }
 
     /** Finds the nearest entry that has not expired, and removes those on the way that the watermark has reached. */
     final Map.@Nullable Entry<Object, Object> seek(@Nullable Object from, boolean isAscending, boolean isInclusive) {
         var entry = cursor.store().seek(column, from, isAscending, isInclusive);
-        while (entry != null && (timeToLive > 0 || cursor.isGuarded())) {
-            var value = read(entry.getValue());
+        while (entry != null && (timeToLive > 0 || cursor.isGuarded() || cursor.lent.mayChange(entry.getValue()))) {
+            var value = read(entry.getKey(), entry.getValue());
             if (value != null) {
                 return Map.entry(entry.getKey(), value);
             }

@@ -11,22 +11,23 @@ final class ValueView extends StateView implements State<Object> {
 
     @Override
     public Optional<Object> get() {
-        return Optional.ofNullable(read(cursor.store().get(column)));
+        return Optional.ofNullable(read(null, cursor.store().get(column)));
     }
 
     @Override
     public Object orElse(Object other) {
-        var value = read(cursor.store().get(column));
+        var value = read(null, cursor.store().get(column));
         return value == null ? cursor.copier.copyDefault(other) : value;
     }
 
     @Override
     public void set(Object state) {
-        cursor.updates().set(column, toStored(state));
+        write(null, state, toStored(state));
     }
 
     @Override
     public void clear() {
+        cursor.lent.forget(column, null);
         cursor.updates().clear(column);
     }
 

@@ -38,6 +38,10 @@ public final class Outlines {
         });
     }
 
+    public List<Preamble> preambles() {
+        return List.copyOf(preambles);
+    }
+
     /** Returns the preamble of a reference. */
     public Preamble preambleOf(RowsReference reference) {
         return preambles.get(reference.preamble());

@@ -88,13 +88,23 @@ public final class SnapshotPart {
                 .orElse(opened);
     }
 
-    private void use(DatabaseImage own) {
+    /**
+     * Reads the files of this part's {@link #image} from {@code files} from now on.
+     *
+     * @since 0.4.0
+     */
+    @SuppressWarnings("exports") // for the other packages of this module
+    public void readFilesFrom(ImageReader.Store files) {
         var reads = new TaskLimit(MAX_FILE_READS);
-        image = own;
         imageReader = new ImageReader(
-                own,
-                (name, offset, length) -> reads.run(() -> store.read(name, offset, length)),
+                image().orElseThrow(),
+                (name, offset, length) -> reads.run(() -> files.read(name, offset, length)),
                 SnapshotStore.DAMAGED);
+    }
+
+    private void use(DatabaseImage own) {
+        image = own;
+        readFilesFrom(store::read);
         for (int position = 0; position < index.size(); position++) {
             var ref = index.get(position);
             own.outlines().at(position).ifPresent(outline -> outlines.put(ref, outline));

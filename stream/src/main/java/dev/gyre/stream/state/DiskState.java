@@ -33,11 +33,14 @@ public interface DiskState {
 
         /**
          * Opens an image whose files are in place, so that the backend can read the outlines that refer to it. The first
-         * becomes the worker's database. This blocks, and may be called on any thread.
+         * that is adopted becomes the worker's database. This blocks, and may be called on any thread.
          *
-         * @param isOfThisRun whether this process has run the job since before the image was taken
+         * @return whether the files are adopted. Otherwise all rows are rewritten from them
          */
-        void restore(DatabaseImage image, boolean isOfThisRun);
+        boolean restore(DatabaseImage image, Trust trust);
+
+        /** Returns the size of the restored rows that have been rewritten so far. */
+        long rewrittenBytes();
 
         /** Deletes the restored rows that no key group of this worker has claimed. */
         void endRestore();
@@ -95,4 +98,13 @@ public interface DiskState {
          */
         DiskState create(Settings settings, Types types);
     }
+
+    /**
+     * The extent to which restored rows may be used without being read.
+     *
+     * @param trustsCodecs whether this process has run the job since before the image was taken
+     * @param trustsClasses whether the same program has taken it. Another may convert or reject the values of its classes
+     * @param trustsBytes whether the files have checksums that later snapshots keep
+     */
+    record Trust(boolean trustsCodecs, boolean trustsClasses, boolean trustsBytes) {}
 }

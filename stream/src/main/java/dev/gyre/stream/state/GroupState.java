@@ -41,4 +41,9 @@ public interface GroupState {
     default Optional<KeyLoader> newKeyLoader() {
         return Optional.empty();
     }
+
+    /** Continues to read a state that is read in portions, and returns false once it is complete and may be used. */
+    default boolean readMore() {
+        return false;
+    }
 }

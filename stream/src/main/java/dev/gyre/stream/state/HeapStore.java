@@ -234,16 +234,24 @@ final class HeapStore implements OrderedStore, IncrementalState {
     }
 
     @Override
-    public void forEachKey(ObjIntConsumer<Object> action) {
+    public KeyScan scanKeys() {
         var keys = new Object[rows.size()];
         var hashes = new int[keys.length];
         for (int each = rows.next(0), i = 0; each != ABSENT; each = rows.next(each + 1), i++) {
             keys[i] = rows.key(each);
             hashes[i] = rows.hash(each);
         }
-        for (int i = 0; i < keys.length; i++) {
-            action.accept(keys[i], hashes[i]);
-        }
+        return new KeyScan() {
+            private int at;
+
+            @Override
+            public boolean next(int max, ObjIntConsumer<Object> action) {
+                for (int left = max; left > 0 && at < keys.length; left--, at++) {
+                    action.accept(keys[at], hashes[at]);
+                }
+                return at < keys.length;
+            }
+        };
     }
 
     @Override

@@ -88,7 +88,12 @@ public interface OrderedStore extends StoreUpdates, GroupState {
      * Passes each key that has a value or a map entry to {@code action}, with its hash. The action may select that key and
      * change its state and timers.
      */
-    void forEachKey(ObjIntConsumer<Object> action);
+    default void forEachKey(ObjIntConsumer<Object> action) {
+        scanKeys().next(Integer.MAX_VALUE, action);
+    }
+
+    /** Begins to visit the same keys as {@link #forEachKey}. */
+    KeyScan scanKeys();
 
     /** Describes the contents as the updates that would build them in an empty store. */
     void copyTo(StoreUpdates target);
@@ -96,6 +101,11 @@ public interface OrderedStore extends StoreUpdates, GroupState {
     /** Applies a section with a whole store or with changes. */
     default void readFrom(ValueReader in) {
         StoreSection.read(GroupStates.readLong(in), in, layout(), this);
+    }
+
+    /** Like {@link #readFrom}, but may leave work for {@link #readMore}. */
+    default void beginReading(ValueReader in) {
+        readFrom(in);
     }
 
     /** Returns the number of values and map entries. */

@@ -11,6 +11,7 @@ import dev.gyre.stream.api.StateSpec;
 import dev.gyre.stream.process.BuiltInFunction;
 import dev.gyre.stream.process.OperatorContext;
 import dev.gyre.stream.process.SilentChange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -139,8 +140,8 @@ public record Retained<K, T, O>(ProcessFunction<K, T, O> function, Retention ret
     }
 
     @Override
-    public boolean visitsRestoredKeys() {
-        return true;
+    public Optional<Duration> retentionOfKeys() {
+        return Optional.of(retention.timeToLive());
     }
 
     /** Starts the time to live of a key that was stored without one, and applies a time that has become shorter. */

@@ -13,6 +13,7 @@ import dev.gyre.stream.api.WindowUpdate;
 import dev.gyre.stream.process.BuiltInFunction;
 import dev.gyre.stream.process.OperatorContext;
 import dev.gyre.stream.process.StateInspector;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,8 +74,8 @@ public record TriggeredWindows<K, T, A, R>(
     }
 
     @Override
-    public boolean visitsRestoredKeys() {
-        return retention.isPresent();
+    public Optional<Duration> retentionOfKeys() {
+        return retention.map(Retention::timeToLive);
     }
 
     /** Applies a retention that has become shorter. */

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 class BucketTrainingTest {
     @Test
-    void trainingRunLeavesTheLocationAlone() {
+    void trainingRunReadsTheInputAndLeavesNoTrace() {
         var world = new BucketWorld(1);
         world.feed(30);
         System.setProperty(NetworkHost.TRAINING_PROPERTY, "requests.jsonl");
@@ -20,7 +20,9 @@ class BucketTrainingTest {
         } finally {
             System.clearProperty(NetworkHost.TRAINING_PROPERTY);
         }
-        world.assertExact();
+        assertThat(world.reported).isEqualTo(30);
+        assertThat(world.acknowledged).isZero();
+        assertThat(world.committed()).isZero();
         assertThat(world.pointer("a")).isEmpty();
     }
 }

@@ -35,6 +35,12 @@ final class BucketWorld {
 
     private volatile Optional<SnapshotLocation> watched = Optional.empty();
     private volatile long limit;
+
+    /** The latest position that the source has reported, and the latest that was committed to it. */
+    volatile long reported;
+
+    volatile long acknowledged;
+
     private long lastTransaction;
 
     private record Transaction(long generation, long snapshot, List<String> lines) {}
@@ -208,7 +214,13 @@ final class BucketWorld {
 
                 @Override
                 public Object position() {
+                    reported = next;
                     return next;
+                }
+
+                @Override
+                public void committed(Object position) {
+                    acknowledged = (Long) position;
                 }
             };
         }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlEntry.AbortSnapshot;
 import dev.gyre.stream.control.ControlEntry.BeginSnapshot;
@@ -153,5 +154,16 @@ class PointerGateTest {
         assertThat(former.commit()).isEmpty();
         assertThat(pointer().snapshotId()).isEqualTo(1);
         assertThat(current.commit()).containsInstanceOf(CommitSnapshot.class);
+    }
+
+    @Test
+    void pointerRulesOutOnlyAbortedSnapshotsThatItDoesNotName() {
+        var named = new CommittedSnapshot(5, 1, 1, List.of(), List.of(), List.of());
+        var atFive = new Pointer(
+                Pointer.VERSION, 1, "a", false, 1, 8, 16, Optional.empty(), Optional.of(named), Optional.empty());
+
+        assertThat(List.of(atFive.rulesOut(2, 4), atFive.rulesOut(6, 8))).containsOnly(true);
+        assertThat(List.of(atFive.rulesOut(2, 5), atFive.rulesOut(5, 6), atFive.rulesOut(6, 9)))
+                .containsOnly(false);
     }
 }

@@ -9,6 +9,8 @@ import dev.gyre.core.RpcError;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.checkpoint.SavepointFolder;
+import dev.gyre.stream.checkpoint.SnapshotReaders;
+import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.io.Sources;
 import dev.gyre.stream.query.Query;
 import dev.gyre.stream.query.QueryResult;
@@ -20,14 +22,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.mockito.Mockito;
 
 /** Tests how queries read snapshots, with two savepoints of a job in place of them. */
 class StateQueriesTest {
+    private final SnapshotReaders readers = Mockito.mock(SnapshotReaders.class);
+
     private static final long HEAP_BYTES = 1 << 30;
     private static final Query<Long> COUNT = Query.of("count", 1L).value(Long.class);
 
@@ -76,9 +82,9 @@ class StateQueriesTest {
         return Promise.of(new Outcome.Ok<>(Optional.of(snapshot(reads > readsUntilDeletion ? "second" : "first"))));
     }
 
-    private static StateQueries queries(Supplier<Promise<Optional<StateQueries.Snapshot>>> latest, long heapBytes) {
+    private StateQueries queries(Supplier<Promise<Optional<StateQueries.Snapshot>>> latest, long heapBytes) {
         var job = counting();
-        return new StateQueries(job.plan(), job.types(), latest, Background.INLINE, heapBytes);
+        return new StateQueries(job.plan(), job.types(), latest, readers, Background.INLINE, heapBytes);
     }
 
     @Test
@@ -163,5 +169,29 @@ class StateQueriesTest {
     /** Returns the place of the group that a letter names, in the object that a digit names. */
     private static List<SectionRef> chain(String name) {
         return List.of(new SectionRef(new Section("count", name.charAt(0)), name.substring(1), 0, 100, 0));
+    }
+
+    @Test
+    void queryThatKeepsLosingItsSnapshotLeasesTheThird() {
+        var stored = snapshot("first").committed();
+        var last = new AtomicLong(1);
+        var store = new SavepointFolder(folder.resolve("first")).store(new Background() {
+            @Override
+            public <T> Promise<T> run(Callable<T> read) {
+                if (last.get() == 3) {
+                    return Background.INLINE.run(read);
+                }
+                last.incrementAndGet();
+                return Promise.of(new Outcome.Failed<>(new RpcError(ErrorCode.KEY_DOES_NOT_EXIST, "deleted")));
+            }
+        }::run);
+        var queries = queries(
+                () -> Promise.of(new Outcome.Ok<>(Optional.of(new StateQueries.Snapshot(
+                        new CommittedSnapshot(last.get(), 1, 1, stored.parts(), List.of(), List.of()), store)))),
+                HEAP_BYTES);
+
+        assertThat(queries.answer(COUNT).outcome().orThrow()).isEqualTo(new QueryResult<>(3, Optional.of(5L)));
+        Mockito.verify(readers).lease(Mockito.eq(3L), Mockito.argThat(Promise::isDone));
+        Mockito.verifyNoMoreInteractions(readers);
     }
 }

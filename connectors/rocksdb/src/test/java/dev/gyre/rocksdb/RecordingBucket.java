@@ -1,0 +1,97 @@
+package dev.gyre.rocksdb;
+
+import dev.gyre.core.ErrorCode;
+import dev.gyre.core.RpcError;
+import dev.gyre.stream.snapshot.Bucket;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** A bucket for small objects, which records its requests in the form "put /NAME". */
+final class RecordingBucket implements Bucket {
+    final ConcurrentSkipListMap<String, Tagged> objects = new ConcurrentSkipListMap<>();
+    final ConcurrentLinkedQueue<String> requests = new ConcurrentLinkedQueue<>();
+    volatile boolean refusesParts;
+    private long lastTag;
+
+    @Override
+    public Optional<Tagged> get(String name) {
+        requests.add("get /" + name);
+        return Optional.ofNullable(objects.get(name));
+    }
+
+    @Override
+    public Optional<byte[]> read(String name, long offset, int length) {
+        return get(name)
+                .map(Tagged::bytes)
+                .map(bytes -> Arrays.copyOfRange(
+                        bytes, (int) Math.min(offset, bytes.length), (int) Math.min(offset + length, bytes.length)));
+    }
+
+    @Override
+    public boolean exists(String name) {
+        return get(name).isPresent();
+    }
+
+    @Override
+    public void put(String name, List<ByteBuffer> content) {
+        if (refusesParts && name.startsWith("snapshot-")) {
+            throw new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "the test refuses " + name);
+        }
+        var joined = ByteBuffer.allocate(
+                content.stream().mapToInt(ByteBuffer::remaining).sum());
+        content.forEach(slice -> joined.put(slice.duplicate()));
+        store(name, joined.array());
+    }
+
+    @Override
+    public synchronized Optional<String> putIf(String name, byte[] content, Optional<String> expectedTag) {
+        return get(name).map(Tagged::tag).equals(expectedTag) ? Optional.of(store(name, content)) : Optional.empty();
+    }
+
+    private synchronized String store(String name, byte[] bytes) {
+        requests.add("put /" + name);
+        var tag = String.valueOf(++lastTag);
+        objects.put(name, new Tagged(bytes, tag));
+        return tag;
+    }
+
+    @Override
+    public void delete(String name) {
+        objects.remove(name);
+    }
+
+    @Override
+    public List<String> list() {
+        requests.add("list /");
+        return List.copyOf(objects.keySet());
+    }
+
+    @Override
+    public List<Upload> uploads() {
+        return List.of();
+    }
+
+    @Override
+    public Upload beginUpload(String name) {
+        throw new UnsupportedOperationException("the object is too large");
+    }
+
+    @Override
+    public String putPart(Upload upload, int number, List<ByteBuffer> content) {
+        throw new UnsupportedOperationException("the object is too large");
+    }
+
+    @Override
+    public void completeUpload(Upload upload, List<String> receipts) {
+        throw new UnsupportedOperationException("the object is too large");
+    }
+
+    @Override
+    public void abortUpload(Upload upload) {
+        throw new UnsupportedOperationException("the object is too large");
+    }
+}

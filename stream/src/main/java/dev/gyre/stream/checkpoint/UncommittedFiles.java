@@ -1,0 +1,62 @@
+package dev.gyre.stream.checkpoint;
+
+import dev.gyre.stream.async.Promises;
+import java.util.Collection;
+import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The files that one worker has stored since the last commit. While snapshots keep failing, compactions make them obsolete,
+ * and they would fill the store. Only the worker can delete them safely, since only it knows which it will refer to again.
+ */
+final class UncommittedFiles {
+    private static final Logger log = LoggerFactory.getLogger(UncommittedFiles.class);
+
+    /** The first and the last snapshot that may refer to a file. */
+    record Span(long first, long last) {}
+
+    private final SnapshotRouter store;
+    private final TreeMap<String, Span> spans = new TreeMap<>();
+    private boolean isDeleting;
+
+    UncommittedFiles(SnapshotRouter store) {
+        this.store = store;
+    }
+
+    void stored(String object, long snapshot) {
+        spans.put(object, new Span(snapshot, snapshot));
+    }
+
+    void reused(String object, long snapshot) {
+        spans.computeIfPresent(object, (same, span) -> new Span(span.first, Math.max(span.last, snapshot)));
+    }
+
+    /** Leaves all files to the {@link FileSweeper}. */
+    void committed() {
+        spans.clear();
+    }
+
+    /** Deletes the files that only aborted snapshots refer to. What remains is tried again after the next abort. */
+    void aborted(long snapshot, Collection<String> reusable) {
+        var obsolete = new TreeMap<>(spans);
+        reusable.forEach(obsolete::remove);
+        obsolete.values().removeIf(span -> span.last > snapshot);
+        if (isDeleting || obsolete.isEmpty()) {
+            return;
+        }
+        isDeleting = true;
+        Promises.after(store.ruledOut(), isRuledOut -> {
+                    obsolete.values().removeIf(isRuledOut.negate());
+                    return Promises.all(obsolete.keySet().stream()
+                            .map(object -> store.delete(object).map(deleted -> spans.remove(object) != null))
+                            .toList());
+                })
+                .whenDone(outcome -> {
+                    isDeleting = false;
+                    Outcomes.error(outcome)
+                            .ifPresent(
+                                    error -> log.warn("files of aborted snapshots remain for now: {}", error.text()));
+                });
+    }
+}

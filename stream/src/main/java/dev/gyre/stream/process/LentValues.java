@@ -1,0 +1,92 @@
+package dev.gyre.stream.process;
+
+import dev.gyre.core.types.Immutability;
+import dev.gyre.stream.state.StoreLayout;
+import dev.gyre.stream.state.StoreUpdates;
+import java.util.LinkedHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The mutable values that a function has read or written in its current call. It may modify them in place, which no store
+ * can notice, so they are stored again when the call ends. Until then, further reads return the same objects.
+ */
+final class LentValues {
+    /** The most entries of maps and lists. A call that walks a map larger than the heap returns the oldest early. */
+    private static final int MAX_ENTRIES = 4096;
+
+    /** The place of a value. It has no sort key in a value column. */
+    private record Address(int column, @Nullable Object sortKey) {}
+
+    /** In their stored form, and in the order of their last use. */
+    private final LinkedHashMap<Address, Object> lent = new LinkedHashMap<>();
+
+    private boolean isOpen;
+    private Class<?> lastImmutable = Void.class;
+
+    /** Begins a call of the application's function. */
+    void open() {
+        isOpen = true;
+    }
+
+    /** Returns whether the application is being called, and could modify {@code value}. */
+    boolean mayChange(Object value) {
+        if (!isOpen || value.getClass() == lastImmutable) {
+            return false;
+        }
+        if (Immutability.is(value.getClass())) {
+            lastImmutable = value.getClass();
+        }
+        return !Immutability.isValue(value);
+    }
+
+    @Nullable Object find(int column, @Nullable Object sortKey) {
+        return lent.isEmpty() ? null : lent.get(new Address(column, sortKey));
+    }
+
+    void add(int column, @Nullable Object sortKey, Object stored, StoreUpdates target) {
+        lent.putLast(new Address(column, sortKey), stored);
+        while (lent.size() > MAX_ENTRIES + StoreLayout.MAX_COLUMNS) {
+            var oldest = lent.pollFirstEntry();
+            var address = oldest.getKey();
+            if (address.sortKey == null) {
+                lent.putLast(address, oldest.getValue());
+            } else {
+                target.put(address.column, address.sortKey, oldest.getValue());
+            }
+        }
+    }
+
+    void forget(int column, @Nullable Object sortKey) {
+        if (!lent.isEmpty()) {
+            lent.remove(new Address(column, sortKey));
+        }
+    }
+
+    void forgetAll(int column) {
+        if (!lent.isEmpty()) {
+            lent.keySet().removeIf(address -> address.column == column);
+        }
+    }
+
+    /** Stores the values, after the call has succeeded. */
+    void returnTo(StoreUpdates target) {
+        while (!lent.isEmpty()) {
+            var next = lent.pollFirstEntry();
+            store(next.getKey().column, next.getKey().sortKey, next.getValue(), target);
+        }
+    }
+
+    static void store(int column, @Nullable Object sortKey, Object stored, StoreUpdates target) {
+        if (sortKey == null) {
+            target.set(column, stored);
+        } else {
+            target.put(column, sortKey, stored);
+        }
+    }
+
+    /** Ends a call, whether it has succeeded or not. */
+    void close() {
+        isOpen = false;
+        lent.clear();
+    }
+}
