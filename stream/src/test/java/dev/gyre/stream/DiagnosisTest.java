@@ -38,6 +38,7 @@ class DiagnosisTest {
 
     private final TreeMap<String, JobHandle> handles = new TreeMap<>();
     private final List<Diagnosis> diagnoses = new ArrayList<>();
+    private final List<String> graphs = new ArrayList<>();
     private LongSupplier clock = () -> 0;
 
     /** Emits 0, 1, 2 and so on in each partition,  except in one that stops after 100. */
@@ -97,8 +98,9 @@ class DiagnosisTest {
                     run.after(
                             Duration.ofSeconds(seconds),
                             () -> NODES.forEach(node -> client.call(node, JobRoute.get(route), Duration.ofMillis(500))
-                                    .whenDone(outcome ->
-                                            outcome.map(reply -> diagnoses.add(decode((RouteReply) reply))))));
+                                    .whenDone(outcome -> outcome.map(reply -> route.endsWith(".svg")
+                                            ? graphs.add(((RouteReply) reply).body())
+                                            : diagnoses.add(decode((RouteReply) reply))))));
                     run.after(Duration.ofSeconds(seconds + 1), run::finish);
                 });
     }
@@ -167,6 +169,7 @@ class DiagnosisTest {
                         .hasSize(2)
                         .allSatisfy(failure -> {
                             assertThat(failure.node()).contains("n1");
+                            assertThat(failure.operator()).contains("out");
                             assertThat(failure.reason()).contains("\"out\"", "out of <order>");
                             assertThat(failure.stackTrace().orElseThrow())
                                     .contains("\tat " + DiagnosisTest.class.getName() + ".lambda$failingAtOneWorker");
@@ -217,5 +220,20 @@ class DiagnosisTest {
         assertThat(diagnoses.getFirst().snapshots())
                 .allMatch(snapshot -> snapshot.abortedBecause().isEmpty())
                 .anyMatch(snapshot -> snapshot.durationMillis().orElseThrow() > 30_000);
+    }
+
+    @Test
+    void graphMarksTheFailingOperatorUntilTheJobHasRecovered() {
+        play(failingAtOneWorker(), 8, "/metrics.svg", run -> {});
+        assertThat(graphs).hasSize(3).allSatisfy(svg -> assertThat(svg).containsOnlyOnce("✖"));
+
+        graphs.clear();
+        Sink<Long> failingOnce = context -> (count, time) -> {
+            if (context.generation() == 1) {
+                throw new IllegalStateException("not yet");
+            }
+        };
+        play(counting(number -> number, failingOnce, "a"), 8, "/metrics.svg", run -> {});
+        assertThat(graphs).hasSize(3).noneMatch(svg -> svg.contains("✖"));
     }
 }

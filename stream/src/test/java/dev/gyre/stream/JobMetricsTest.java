@@ -220,8 +220,8 @@ class JobMetricsTest {
                 });
             });
 
-            assertThat(new MetricsGraph(job.plan()).draw(running.metrics()))
-                    .contains("5 keys", "watermark 2023-11-14T22:13:43Z", "&lt;b&gt;&amp;", "job &lt;script&gt;")
+            assertThat(new MetricsGraph(job.plan()).draw(running.metrics(), Optional.empty()))
+                    .contains("5 entries", "watermark 2023-11-14T22:13:43Z", "&lt;b&gt;&amp;", "job &lt;script&gt;")
                     .doesNotContain("<b>", "<script>");
 
             var autoscaler = new Autoscaler(AutoscalerSettings.between(2, 8));

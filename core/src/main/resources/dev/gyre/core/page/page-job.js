@@ -56,14 +56,27 @@ function bottleneck({ stages }) {
     : `${waiting}. No later stage reports being busy, so a sink, a lookup or a blocked worker is the limit.`;
 }
 
+/** Returns the latest failure for each reason, with the number of generations that it has ended. */
+function distinct(failures) {
+  const alike = (failure) => failures.filter((other) => other.reason === failure.reason);
+  return failures
+    .filter((failure) => alike(failure)[0] === failure)
+    .map((failure) => ({ ...failure, times: new Set(alike(failure).map((other) => other.generation)).size }));
+}
+
+/** Returns whether a finding only repeats a failure. The findings of a node that has restarted since have no such entry. */
+const isListed = (finding, failures, { generation }) =>
+  ["job-failed", "worker-failed"].includes(finding.code) &&
+  failures.some((failure) => failure.problem === finding.code && (finding.code === "worker-failed" || failure.generation === generation));
+
 function showFailures(failures) {
   const list = element("failures").querySelector("div");
   const shown = JSON.stringify(failures);
   if (list.dataset.shown === shown) return; // an entry that the user has opened stays open
   list.dataset.shown = shown;
   list.replaceChildren(
-    ...failures.map(({ epochMillis, generation, node, reason, stackTrace, problem }) => {
-      const text = [create("small", "", `${clock(epochMillis)}, generation ${generation}${node ? ` at ${node}` : ""}`), " ", problem ? `${reason} [${problem}]` : reason];
+    ...distinct(failures).map(({ epochMillis, generation, node, reason, stackTrace, problem, times }) => {
+      const text = [create("small", "", `${times > 1 ? `${times} times, last at ` : ""}${clock(epochMillis)}, generation ${generation}${node ? ` at ${node}` : ""}`), " ", problem ? `${reason} [${problem}]` : reason];
       return stackTrace
         ? create("details", "", create("summary", "", ...text), create("pre", "", stackTrace))
         : create("p", "", ...text);
@@ -119,11 +132,16 @@ function showInput(sources, partitions, slowest) {
 }
 
 function showSnapshots(snapshots) {
+  const outcome = (one) => {
+    if (one.abortedBecause == null) return "committed";
+    const latest = snapshots.find((other) => other.abortedBecause === one.abortedBecause);
+    return latest === one ? `aborted: ${one.abortedBecause}` : `aborted like ${number(latest.snapshot)}`;
+  };
   showTable("snapshots", snapshots, [
     { title: "snapshot", value: (one) => number(one.snapshot) },
     {
       title: "outcome",
-      value: (one) => (one.abortedBecause == null ? "committed" : `aborted: ${one.abortedBecause}`),
+      value: outcome,
       style: (one) => (one.abortedBecause == null ? "" : "bad"),
       isText: true,
     },
@@ -185,5 +203,6 @@ export async function showJob() {
   showInput(status.sources, metrics.partitions, diagnosis.partitions);
   showSnapshots(diagnosis.snapshots);
   element("job").hidden = false;
-  return { title: metrics.job, notices: status.findings.map(({ code, text }) => `${text} [${code}]`), ...describe(status, metrics, diagnosis) };
+  const findings = status.findings.filter((finding) => !isListed(finding, diagnosis.failures, status));
+  return { title: metrics.job, notices: findings.map(({ code, text }) => `${text} [${code}]`), ...describe(status, metrics, diagnosis) };
 }

@@ -21,7 +21,13 @@ public record Diagnosis(
     public Diagnosis withoutDetails() {
         var plain = failures.stream()
                 .map(each -> new Failure(
-                        each.epochMillis, each.generation, each.node, each.reason, Optional.empty(), each.problem));
+                        each.epochMillis,
+                        each.generation,
+                        each.node,
+                        each.reason,
+                        Optional.empty(),
+                        each.problem,
+                        each.operator));
         return new Diagnosis(snapshots, plain.toList(), List.of(), partitions);
     }
 
@@ -44,6 +50,7 @@ public record Diagnosis(
      *
      * @param node the node at which an exception was thrown; empty for other causes, such as a lost node
      * @param problem the code; empty if a node of a release before 0.4.0 has reported the failure
+     * @param operator the name of the operator that has thrown, if that is known
      */
     public record Failure(
             long epochMillis,
@@ -51,7 +58,8 @@ public record Diagnosis(
             Optional<String> node,
             String reason,
             Optional<String> stackTrace,
-            Optional<String> problem) {}
+            Optional<String> problem,
+            Optional<String> operator) {}
 
     /**
      * The partition with the lowest timestamps among those of a source that are not idle.

@@ -5,6 +5,7 @@ import dev.gyre.stream.monitor.Diagnosis.SnapshotEvent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /** The latest snapshots and failures that one node has seen, the latest first. */
 final class JobEvents {
@@ -43,5 +44,13 @@ final class JobEvents {
 
     Diagnosis with(Clues clues) {
         return new Diagnosis(List.copyOf(snapshots), List.copyOf(failures), clues.keys(), clues.partitions());
+    }
+
+    /** Returns the operator that has ended a generation most recently, among those from {@code generation} on. */
+    Optional<String> failingOperator(long generation) {
+        return failures.stream()
+                .filter(failure -> failure.generation() >= generation)
+                .flatMap(failure -> failure.operator().stream())
+                .findFirst();
     }
 }

@@ -101,7 +101,8 @@ final class JobHistory {
                 Optional.empty(),
                 reason.text(),
                 Optional.empty(),
-                Optional.of(reason.code())));
+                Optional.of(reason.code()),
+                Optional.empty()));
     }
 
     private long epochMillis() {

@@ -2,6 +2,7 @@ package dev.gyre.stream.monitor;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
+import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
@@ -43,6 +44,7 @@ public final class JobMonitor {
     private Optional<Recommendation> ownRecommendation = Optional.empty();
     private long publishedNanos;
     private volatile List<Problem> findings = List.of();
+    private volatile Optional<String> failingOperator = Optional.empty();
     /** When measurements are next attached to a report for another node. */
     private long attachAtNanos;
 
@@ -116,11 +118,20 @@ public final class JobMonitor {
         return findings;
     }
 
+    /** Returns the operator that has failed, until the job commits a snapshot again. Any thread may call this. */
+    public Optional<String> failingOperator() {
+        return failingOperator;
+    }
+
     private void publish() {
         publishedNanos = node.nowNanos();
         share();
         if (!sharesBoard || isLeader.getAsBoolean()) {
             clues().failures().forEach(history.events()::add);
+            failingOperator = history.events()
+                    .failingOperator(state.lastCommitted()
+                            .map(CommittedSnapshot::generation)
+                            .orElse(0L));
         }
         if (!sharesBoard) { // the nodes of one process have no meters of their own
             var own = worker.latest();

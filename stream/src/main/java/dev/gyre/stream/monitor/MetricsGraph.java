@@ -11,6 +11,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Draws a job's metrics on its graph, for the live pages. Thread-safe. */
@@ -26,17 +27,29 @@ public final class MetricsGraph {
     }
 
     /** Returns an SVG document. The first call inspects the job's operators, which runs their factories. */
-    public synchronized String draw(JobMetrics metrics) {
+    public synchronized String draw(JobMetrics metrics, Optional<String> failingOperator) {
         if (drawing == null) {
             drawing = new AnnotatedPlan(plan);
         }
-        return drawing.toSvg(metrics.job(), new Figures(new OperatorLabels(plan), metrics));
+        var failing = plan.vertices().stream()
+                .filter(vertex -> failingOperator.equals(Optional.of(vertex.name())))
+                .toList();
+        return drawing.toSvg(metrics.job(), new Figures(new OperatorLabels(plan), metrics, failing));
     }
 
-    private record Figures(OperatorLabels labels, JobMetrics metrics) implements AnnotatedPlan.Notes {
+    private record Figures(OperatorLabels labels, JobMetrics metrics, List<Vertex> failing)
+            implements AnnotatedPlan.Notes {
         @Override
         public AnnotatedPlan.Note of(Vertex vertex) {
+            if (failing.contains(vertex)) {
+                return failure();
+            }
             return metrics.operator(labels.of(vertex)).map(Figures::note).orElse(AnnotatedPlan.Note.NONE);
+        }
+
+        /** A failure names its operator, but stateless ones may share a name. */
+        private AnnotatedPlan.Note failure() {
+            return new AnnotatedPlan.Note(failing.size() == 1 ? "✖ has failed" : "✖ may have failed", true);
         }
 
         private static AnnotatedPlan.Note note(OperatorMetrics operator) {
@@ -48,7 +61,7 @@ public final class MetricsGraph {
                 parts.add(count((double) operator.failedRecords()) + " failed");
             }
             boolean isWarning = !parts.isEmpty();
-            operator.stateEntries().ifPresent(entries -> parts.add(count(entries.doubleValue()) + " keys"));
+            operator.stateEntries().ifPresent(entries -> parts.add(count(entries.doubleValue()) + " entries"));
             operator.stateBytes().filter(size -> size > 0).ifPresent(size -> parts.add(bytes(size)));
             parts.add(count(operator.outPerSecond()) + "/s");
             return new AnnotatedPlan.Note(String.join(", ", parts), isWarning);
@@ -58,7 +71,9 @@ public final class MetricsGraph {
         public AnnotatedPlan.Footer footer(Vertex root) {
             var name = labels.of(root);
             var lines = new ArrayList<AnnotatedPlan.Note>();
-            metrics.operator(name).ifPresent(operator -> lines.add(input(root, operator)));
+            metrics.operator(name)
+                    .ifPresent(operator -> lines.add(
+                            root.inputs().isEmpty() && failing.contains(root) ? failure() : input(root, operator)));
             metrics.operators().stream()
                     .filter(operator -> operator.stage().equals(name))
                     .flatMap(operator -> operator.watermarkNanos().stream())

@@ -3,6 +3,8 @@ package dev.gyre.stream.monitor;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
 import dev.gyre.stream.api.Lag;
+import dev.gyre.stream.api.OperatorFailure;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.SourceStatus;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.monitor.Diagnosis.Failure;
@@ -182,7 +184,10 @@ public final class WorkerMonitor {
                 Optional.of(node.nodeId()),
                 DisplayText.of(reason.text(), MAX_WARNING),
                 Optional.of(StackTraces.of(cause)),
-                Optional.of(reason.code()));
+                Optional.of(reason.code()),
+                PermanentFailure.in(cause)
+                        .map(PermanentFailure::operator)
+                        .or(() -> OperatorFailure.in(cause).map(OperatorFailure::operator)));
         failures = Clues.sum(List.of(Clues.of(List.of(failure)), Clues.of(failures)))
                 .failures();
         failedNanos = node.nowNanos();

@@ -576,7 +576,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
 
     /** Returns the job's graph with {@code metrics} on it, as an SVG document. Any thread may call this. */
     String draw(JobMetrics metrics) {
-        return graph.draw(metrics);
+        return graph.draw(metrics, monitor.failingOperator());
     }
 
     private void retryRequests() {
