@@ -57,7 +57,10 @@ function bottleneck({ stages }) {
 }
 
 /** Returns the latest failure for each reason, with the number of generations that it has ended. */
-function distinct(failures) {
+function distinct(all) {
+  // A local job stops after a permanent failure by declaring that worker lost.
+  const stopped = all.filter((failure) => failure.problem === "job-failed").map((failure) => failure.generation);
+  const failures = all.filter((failure) => failure.problem !== "worker-lost" || !stopped.includes(failure.generation));
   const alike = (failure) => failures.filter((other) => other.reason === failure.reason);
   return failures
     .filter((failure) => alike(failure)[0] === failure)
