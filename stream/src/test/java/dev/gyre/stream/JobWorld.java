@@ -124,15 +124,19 @@ final class JobWorld {
             public void snapshotCommitted(long snapshot) {
                 assertThat(snapshot).as("snapshot at %s", node).isGreaterThan(last[0]);
                 last[0] = snapshot;
-                if (committed.isEmpty() || snapshot > committed.last()) {
-                    committed.add(snapshot);
-                    count("snapshots committed");
-                }
+                noteCommit(snapshot);
                 assertThat(committed)
                         .as("snapshots committed, as %s knows them", node)
                         .contains(snapshot);
             }
         };
+    }
+
+    private void noteCommit(long snapshot) {
+        if (committed.isEmpty() || snapshot > committed.last()) {
+            committed.add(snapshot);
+            count("snapshots committed");
+        }
     }
 
     private void follow(Decision decision) {
@@ -146,6 +150,7 @@ final class JobWorld {
                 countOnce("rescales committed", done.assignment().version());
             }
             case Decision.SnapshotCommitted(var snapshot) -> {
+                noteCommit(snapshot.snapshot()); // restarted nodes may replay it before any running node applies it
                 if (needed.putIfAbsent(snapshot.snapshot(), snapshot.objects()) == null) {
                     requireNeededObjects();
                     long older = snapshot.parts().stream()
