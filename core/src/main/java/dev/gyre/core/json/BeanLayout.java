@@ -73,7 +73,7 @@ final class BeanLayout extends Layout {
 
     @Override
     long write(Object value, BinaryWriter writer) throws IOException {
-        writer.size.addObject();
+        writer.size.addInstance(type);
         int mutableObjects = writer.mutableObjects();
         long hash = 0;
         for (var property : properties) {

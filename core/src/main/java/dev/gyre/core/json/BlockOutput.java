@@ -1,6 +1,5 @@
 package dev.gyre.core.json;
 
-import dev.gyre.core.types.Footprint;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.invoke.MethodHandles;
@@ -80,7 +79,7 @@ final class BlockOutput {
 
     /** Writes Latin-1 or UTF-16, as the JVM holds a string. Unlike UTF-8, that preserves unpaired surrogates. */
     long writeText(String text) {
-        boolean isLatin1 = Footprint.isLatin1(text);
+        boolean isLatin1 = isLatin1(text);
         writeUnsigned(2L * text.length() + (isLatin1 ? 0 : 1));
         if (isLatin1) {
             return writeRaw(text.getBytes(StandardCharsets.ISO_8859_1));
@@ -88,6 +87,15 @@ final class BlockOutput {
         var bytes = new byte[2 * text.length()];
         ByteBuffer.wrap(bytes).asCharBuffer().put(text);
         return ~writeRaw(bytes);
+    }
+
+    private static boolean isLatin1(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 0xff) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private long writeRaw(byte[] bytes) {

@@ -76,7 +76,7 @@ final class Sizer {
         } else if (value instanceof JsonNode node) {
             sum.addLeaf(node.isNumber() ? node.numberValue() : node.asText());
         } else if (Part.isComposite(value)) {
-            sum.addObject();
+            sum.addInstance(value.getClass());
             List<@Nullable Object> fields = new ArrayList<>();
             Members.of(value.getClass()).all().forEach(field -> fields.add(field.get(value)));
             enter(fields);

@@ -6,18 +6,24 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.nio.ByteBuffer;
+import java.time.temporal.Temporal;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A sum of the estimated sizes of values. The estimate depends only on the values, and so is the same in every process.
- * Not thread-safe.
+ * A value counts for no less than about its JSON, so that a node which can hold a state can also hold its backup. Not
+ * thread-safe.
  */
 public final class Footprint {
     /** A {@code String} and the header of its array, or an empty collection. */
@@ -28,6 +34,9 @@ public final class Footprint {
 
     /** A deeper value counts as mutable. This bounds the stack, and ends cycles. */
     private static final int MAX_DEPTH = 64;
+
+    private static final int[] EXTRA_JSON_BYTES =
+            IntStream.range(0, 0x100).map(Footprint::extraJsonBytes).toArray();
 
     private enum Kind {
         SCALAR,
@@ -47,6 +56,17 @@ public final class Footprint {
         @Override
         protected Structure computeValue(Class<?> type) {
             return structureOf(type);
+        }
+    };
+
+    private static final ClassValue<Integer> NAME_BYTES = new ClassValue<>() {
+        @Override
+        protected Integer computeValue(Class<?> type) {
+            return ClassUtil.findSuperClasses(type, Object.class, true).stream()
+                    .flatMap(owner -> Arrays.stream(owner.getDeclaredFields()))
+                    .filter(field -> !Modifier.isStatic(field.getModifiers()))
+                    .mapToInt(field -> field.getName().length())
+                    .sum();
         }
     };
 
@@ -171,7 +191,7 @@ public final class Footprint {
     }
 
     private boolean addFields(Object value, Structure structure, int depth) {
-        addObject();
+        addInstance(value.getClass());
         addNumbers(structure.primitives);
         for (var field : structure.references) {
             try {
@@ -194,14 +214,16 @@ public final class Footprint {
         } else {
             switch (value) {
                 case CharSequence text -> addText(text.toString());
-                case byte[] bytes -> addData(bytes.length);
+                case byte[] bytes -> addData(4L * bytes.length / 3); // Base64
                 case ByteBuffer bytes -> addData(bytes.remaining());
                 case BitSet bits -> addData(bits.length() / Byte.SIZE);
                 case BigInteger number -> addData(number.bitLength() / Byte.SIZE);
                 case BigDecimal number -> addLeaf(number.unscaledValue());
-                case java.net.URI uri -> addText(uri.toString());
+                case URI uri -> addText(uri.toString());
                 case Object array
                 when array.getClass().isArray() -> addData((long) Long.BYTES * Array.getLength(array));
+                case UUID id -> addNumbers(2);
+                case Temporal time -> addNumbers(2);
                 default -> addNumbers(1);
             }
         }
@@ -209,17 +231,29 @@ public final class Footprint {
 
     /** One character outside Latin-1 doubles the heap of the whole string. */
     private void addText(String text) {
-        addData(isLatin1(text) ? text.length() : 2L * text.length());
-    }
-
-    /** Returns whether each character of a text fits into a byte. */
-    public static boolean isLatin1(String text) {
+        long jsonBytes = text.length();
+        long heapBytes = text.length();
         for (int i = 0; i < text.length(); i++) {
-            if (text.charAt(i) > 0xff) {
-                return false;
+            char next = text.charAt(i);
+            if (next < EXTRA_JSON_BYTES.length) {
+                jsonBytes += EXTRA_JSON_BYTES[next];
+            } else {
+                jsonBytes += extraJsonBytes(next);
+                heapBytes = 2L * text.length();
             }
         }
-        return true;
+        addData(Math.max(jsonBytes, heapBytes));
+    }
+
+    /** Returns the bytes that a character takes in JSON beyond the first. */
+    private static int extraJsonBytes(int character) {
+        return switch (character) {
+            case '"', '\\', '\n', '\r', '\t' -> 1;
+            default ->
+                character < ' ' || Character.isSurrogate((char) character)
+                        ? 5
+                        : character < 0x80 ? 0 : character < 0x800 ? 1 : 2;
+        };
     }
 
     private void addData(long bytes) {
@@ -232,7 +266,12 @@ public final class Footprint {
         overheadBytes += count * Long.BYTES;
     }
 
-    /** Adds an object without its fields, or the place of one item in a collection. */
+    /** Adds an object with the names of its fields, but without their values. */
+    public void addInstance(Class<?> type) {
+        overheadBytes += OBJECT_BYTES + NAME_BYTES.get(type);
+    }
+
+    /** Adds a wrapper without its content, or the place of one item in a collection. */
     public void addObject() {
         overheadBytes += OBJECT_BYTES;
     }

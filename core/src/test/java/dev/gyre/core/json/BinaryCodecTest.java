@@ -334,6 +334,22 @@ class BinaryCodecTest {
                 .isEqualTo(machine);
     }
 
+    record Stamp(long millisecondsAtTheLastModification) {}
+
+    record Values(List<Object> all) {}
+
+    @Test
+    void stateCountsForNoLessThanItsJson() throws IOException {
+        var codec = StateCodec.of(Values.class, new Values(List.of())).asObjectCodec();
+        var texts = Stream.of("ä", "漢", "\0", "\"", "😀").<Object>map(text -> text.repeat(500));
+        for (var value : Stream.concat(texts, Stream.of(new Stamp(Long.MAX_VALUE), new UUID(1, 2)))
+                .toList()) {
+            var state = new Values(new ArrayList<>(Collections.nCopies(100, value)));
+
+            assertThat(codec.sizeOf(state).heapBytes()).isGreaterThan(codec.encode(state).length);
+        }
+    }
+
     static final class Locked {
         final ReentrantLock lock = new ReentrantLock();
     }

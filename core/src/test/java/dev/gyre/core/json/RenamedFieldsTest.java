@@ -111,6 +111,20 @@ class RenamedFieldsTest {
         assertThat(upgraded(new Reduced(), Old::new).names).containsExactly("a");
     }
 
+    /** Unlike {@link Old}, it has a binary encoding. */
+    static final class Unlocked {
+        final Set<String> names = new TreeSet<>(Set.of("a"));
+        long total = 5;
+    }
+
+    @Test
+    void sameRulesHoldForAClassWithoutALock() throws IOException {
+        assertRefused(() -> upgraded(new Unlocked(), Renamed::new), "names", "users");
+        assertThat(upgraded(new Unlocked(), Annotated::new).users).containsExactly("a");
+        assertThat(upgraded(new Unlocked(), Replaced::new).users).isEmpty();
+        assertThat(upgraded(new Unlocked(), Reduced::new).total).isEqualTo(5);
+    }
+
     static final class Visible {
         public Map<String, Long> counts = new TreeMap<>(Map.of("a", 1L));
     }
