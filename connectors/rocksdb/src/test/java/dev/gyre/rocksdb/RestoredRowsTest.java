@@ -70,6 +70,10 @@ class RestoredRowsTest {
     }
 
     private Job table(Duration retention) {
+        return table(retention, "id");
+    }
+
+    private Job table(Duration retention, String keyName) {
         return Job.named(
                         "rows",
                         2,
@@ -77,7 +81,7 @@ class RestoredRowsTest {
                                 .source("numbers", source)
                                 .assignMillis(number -> 1_700_000_000_000L + number)
                                 .inOrder()
-                                .keyBy("id", Id::new)
+                                .keyBy(keyName, Id::new)
                                 .withRetention(Retention.of(retention))
                                 .asTable("rows")
                                 .changes()
@@ -102,7 +106,7 @@ class RestoredRowsTest {
     @Test
     void anotherProgramPassesAllStoredRecordsThroughItsConstructors() throws InterruptedException {
         run(table(Duration.ofDays(1)), 500);
-        run(table(Duration.ofDays(2)), 0);
+        run(table(Duration.ofDays(1), "renamed id"), 0);
         assertThat(DECODED.get()).isGreaterThanOrEqualTo(500);
     }
 
