@@ -14,6 +14,7 @@ import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Compaction;
 import dev.gyre.raft.core.RaftSettings;
 import dev.gyre.replica.wire.Wire;
+import dev.gyre.testsupport.Slow;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each call of a machine on disk throws, at one member or at all. */
+@Slow
 class FailingCallsTest {
     private static final String TENANT = "tenant";
     private static final Duration SETTLING = Duration.ofSeconds(3);

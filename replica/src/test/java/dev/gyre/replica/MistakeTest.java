@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.ServiceFactory;
+import dev.gyre.core.simulation.Simulation;
 import dev.gyre.core.simulation.SimulationFailure;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.wire.Wire;
@@ -203,14 +204,15 @@ class MistakeTest {
     void burstOfBadCommandsRepeatsTheLogOnce(int bad) {
         var calls = new AtomicInteger();
         var spec = adder(calls::incrementAndGet);
-        Script.run(spec, script -> {
+        var simulation = Simulation.of(ReplicaProtocol.class, ReplicaService.factory(spec));
+        Script.run(1, simulation.earlySnapshots(false), script -> {
             var client = script.client(spec);
             script.get(() -> submit(client, 500, 1), replies -> {});
             script.pause(Duration.ofSeconds(1));
             script.then(() -> calls.set(0));
             script.get(() -> submit(client, bad, -1), replies -> replies.forEach(Script::definiteError));
             script.expect(() -> client.submit(0L), 500L);
-            script.then(() -> assertThat(calls.get() / Script.NODES.size()).isBetween(bad, 501 + 2 * bad));
+            script.then(() -> assertThat(calls.get() / Script.NODES.size()).isBetween(500, 501 + 2 * bad));
         });
     }
 

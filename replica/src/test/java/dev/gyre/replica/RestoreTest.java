@@ -193,7 +193,6 @@ class RestoreTest {
                     script.pause(Duration.ofSeconds(20));
                     script.get(() -> client.submit(""), seen::add);
                     script.get(() -> script.operator(Wire.MAIN).restore(backup()), done -> {});
-                    script.pause(Duration.ofSeconds(1));
                     script.get(() -> client.submit(""), after -> {
                         var before = seen.getLast();
                         assertThat(after.version()).isEqualTo(3);
