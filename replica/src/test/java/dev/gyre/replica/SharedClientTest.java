@@ -22,6 +22,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -118,13 +119,18 @@ class SharedClientTest {
         var names = IntStream.range(0, Effort.scale(10, 1000))
                 .mapToObj(i -> "g" + i)
                 .toList();
-        try (var cluster = NetCluster.start(folder, Registry.SPEC);
-                var client = ReplicaClient.connect(cluster.address("n0").toString(), Registry.class)) {
-            var members = new ArrayList<Replica<?, ?, ?>>(List.of(cluster.get("n1")));
+        // Three nodes share this machine, and each needs time for a round of elections in all its groups.
+        var timing = List.of("--raft-election-timeout", (300 + 4 * names.size()) + "ms");
+        var cluster = new NetCluster<>(folder, 3);
+        var nodes = Script.NODES.stream()
+                .map(id -> Replica.start(cluster.settings(id).withArguments(timing), Registry.SPEC))
+                .toList();
+        try (var client = ReplicaClient.connect(cluster.address("n0").toString(), Registry.class)) {
+            var members = new ArrayList<Replica<?, ?, ?>>();
             for (var name : names) {
-                cluster.get("n0").addGroup(name, Registry.SPEC);
-                members.add(cluster.get("n1").addGroup(name, Registry.SPEC));
-                cluster.get("n2").addGroup(name, Registry.SPEC);
+                nodes.get(0).addGroup(name, Registry.SPEC);
+                members.add(nodes.get(1).addGroup(name, Registry.SPEC));
+                nodes.get(2).addGroup(name, Registry.SPEC);
             }
             long threads = clientThreads();
             var groups = names.stream()
@@ -142,29 +148,35 @@ class SharedClientTest {
                     .toList()
                     .forEach(CompletableFuture::join);
             putAll.accept("before");
-            cluster.stop("n0");
+            nodes.getFirst().close();
             putAll.accept("without");
 
             var address = NetCluster.freeAddress().toString();
             var settings = NetSettings.of("n3")
                     .withPeers("n1=" + cluster.address("n1") + ",n2=" + cluster.address("n2") + ",n3=" + address)
                     .dataIn(folder.resolve("n3"))
-                    .withArguments(List.of("--join"));
+                    .withArguments(
+                            Stream.concat(timing.stream(), Stream.of("--join")).toList());
             try (var successor = Replica.start(settings, Registry.SPEC)) {
                 names.forEach(name -> successor.addGroup(name, Registry.SPEC));
 
-                members.forEach(member -> member.addMember("n3", address)
-                        .thenCompose(added -> member.removeMember("n0"))
-                        .join());
+                nodes.get(1).addMember("n3", address).join();
+                members.stream()
+                        .map(member -> member.addMember("n3", address).thenCompose(added -> member.removeMember("n0")))
+                        .toList()
+                        .forEach(CompletableFuture::join);
+                nodes.get(1).removeMember("n0").join();
                 putAll.accept("after");
 
                 NetCluster.await()
                         .untilAsserted(() -> assertThat(seen).containsOnly(List.of("before", "without", "after")));
                 assertThat(clientThreads()).isLessThanOrEqualTo(threads + 1);
                 NetCluster.await()
-                        .untilAsserted(() -> assertThat(List.of(cluster.get("n1"), cluster.get("n2"), successor))
+                        .untilAsserted(() -> assertThat(List.of(nodes.get(1), nodes.get(2), successor))
                                 .allMatch(node -> node.netNode().status().clients() <= 1));
             }
+        } finally {
+            nodes.parallelStream().forEach(Replica::close);
         }
     }
 
