@@ -263,7 +263,7 @@ class LayersTest {
                 .and()
                 // These read the package-private values of the settings classes, which would otherwise have to be
                 // public.
-                .haveNameNotMatching(".*[.](SettingsParser|ClusterLaunch|JobOverrides)")
+                .haveNameNotMatching(".*[.](SettingsParser|ClusterLaunch|JobOverrides|ReplicaTraining)")
                 .should()
                 .bePublic()
                 .check(CLASSES);

@@ -82,12 +82,21 @@ class AccessMatrixTest {
             """
             raft_add_member raft_remove_member raft_transfer raft_backup raft_drain raft_undrain
             raft_restore_begin raft_restore_part raft_restore_commit
-            raft_read_backup raft_begin_upload raft_write_upload raft_refuse""",
+            raft_read_backup raft_begin_upload raft_write_upload raft_refuse raft_abort_restore""",
             MEMBERS,
             """
             raft_restore_check raft_restore_check_ok raft_status_ok raft_members_ok raft_transfer_ok raft_backup_ok
             raft_restore_progress raft_restore_ok raft_replica_ok raft_replicas_ok raft_drain_ok raft_liveness_ok
-            raft_group_ok raft_backup_part raft_upload_progress raft_check_upload raft_refuse_ok raft_report_ok""");
+            raft_group_ok raft_backup_part raft_upload_progress raft_check_upload raft_refuse_ok raft_report_ok
+            raft_abort_restore_ok raft_ask_state raft_ask_state_ok raft_read_image""");
+
+    private static final Map<String, String> CATALOGUE = Map.of(
+            READ,
+            "raft_list_groups",
+            ADMIN,
+            "raft_create_group raft_drop_group",
+            MEMBERS,
+            "raft_list_groups_ok raft_catalogue_ok raft_catalogue_survey raft_catalogue_standing");
 
     private static final Map<String, String> KV = Map.of(
             READ, "get status",
@@ -170,7 +179,7 @@ class AccessMatrixTest {
     void replicaAdmitsWhomTheTableSays() throws Exception {
         var factory = ReplicaService.factory(ReplicaSpec.of(Sum.class, Sum::new));
         assertThat(observe(ReplicaProtocol.class, factory, "raft"))
-                .isEqualTo(table(List.of(RAFT, REPLICATED_NODE, REPLICA)));
+                .isEqualTo(table(List.of(RAFT, REPLICATED_NODE, CATALOGUE, REPLICA)));
     }
 
     /** A machine whose commands look like the sample of an {@code Encoded}. */
