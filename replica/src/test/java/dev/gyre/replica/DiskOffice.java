@@ -1,15 +1,15 @@
 package dev.gyre.replica;
 
+import dev.gyre.replica.Mishaps.Call;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;
 
 /** An {@link Office} that stores itself, and loses everything since its last commit when its node crashes. */
-final class DiskOffice extends Office implements DiskMachine<Office.Command, Office.Reply> {
+class DiskOffice extends Office implements DiskMachine<Office.Command, Office.Reply> {
     /** The durable content of one node's machine. */
     static final class Disk {
         Optional<Position> position = Optional.empty();
@@ -17,8 +17,6 @@ final class DiskOffice extends Office implements DiskMachine<Office.Command, Off
         int checkpoints;
         int restores;
     }
-
-    static final int STATE_BYTES = 13;
 
     private final Disk disk;
 
@@ -29,44 +27,35 @@ final class DiskOffice extends Office implements DiskMachine<Office.Command, Off
         }
     }
 
-    private byte[] save() {
-        return ByteBuffer.allocate(STATE_BYTES)
-                .putInt(count)
-                .put((byte) (isLeased ? 1 : 0))
-                .putLong(noise)
-                .array();
-    }
-
-    private void load(byte[] state) {
-        var bytes = ByteBuffer.wrap(state);
-        count = bytes.getInt();
-        isLeased = bytes.get() == 1;
-        noise = bytes.getLong();
-    }
-
     @Override
     public Optional<Position> lastCommit() {
+        calls.accept(Call.LAST_COMMIT);
         return disk.position;
     }
 
     @Override
     public void commit(Position position) {
+        calls.accept(Call.COMMIT);
         disk.position = Optional.of(position);
         disk.state = save();
     }
 
     @Override
     public Checkpoint checkpoint() {
+        calls.accept(Call.CHECKPOINT);
         disk.checkpoints++;
         var committed = disk.state;
         return new Checkpoint() {
             @Override
             public void write(OutputStream out) throws IOException {
+                calls.accept(Call.WRITE);
                 out.write(committed);
             }
 
             @Override
-            public void close() {}
+            public void close() {
+                calls.accept(Call.CLOSE_CHECKPOINT);
+            }
         };
     }
 
@@ -74,13 +63,23 @@ final class DiskOffice extends Office implements DiskMachine<Office.Command, Off
     public void restore(InputStream in) throws IOException {
         disk.restores++;
         load(in.readAllBytes());
+        calls.accept(Call.READ);
     }
 
     @Override
     public OptionalLong hash() {
+        calls.accept(Call.HASH);
         return OptionalLong.of(Arrays.hashCode(save()));
     }
 
     @Override
-    public void close() {}
+    public void close() {
+        calls.accept(Call.CLOSE);
+    }
+
+    @Override
+    public OptionalLong sizeBytes() {
+        calls.accept(Call.SIZE);
+        return OptionalLong.of(STATE_BYTES);
+    }
 }

@@ -4,12 +4,19 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Requires;
 import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
+import dev.gyre.raft.replicated.Growth;
+import dev.gyre.replica.Mishaps.Call;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** The machine of the sweep: a counter that publishes every value, and one lease. */
 class Office implements Machine<Office.Command, Office.Reply> {
     static final Duration LEASE = Duration.ofSeconds(2);
+
+    /** The length of the result of {@link #save}. */
+    static final int STATE_BYTES = 13;
 
     sealed interface Command {}
 
@@ -42,8 +49,33 @@ class Office implements Machine<Office.Command, Office.Reply> {
     /** Learns the index of every count that this replica applies. */
     transient BiConsumer<Long, Counted> auditor = (index, counted) -> {};
 
+    /** Learns of each call, and may throw. */
+    transient Consumer<Call> calls = call -> {};
+
+    final byte[] save() {
+        return ByteBuffer.allocate(STATE_BYTES)
+                .putInt(count)
+                .put((byte) (isLeased ? 1 : 0))
+                .putLong(noise)
+                .array();
+    }
+
+    final void load(byte[] state) {
+        var bytes = ByteBuffer.wrap(state);
+        count = bytes.getInt();
+        isLeased = bytes.get() == 1;
+        noise = bytes.getLong();
+    }
+
+    @Override
+    public Growth growthOf(Command command) {
+        calls.accept(Call.GROWTH);
+        return Growth.NONE;
+    }
+
     @Override
     public boolean isQuery(Command command) {
+        calls.accept(Call.IS_QUERY);
         return command instanceof GetCount;
     }
 
@@ -55,6 +87,7 @@ class Office implements Machine<Office.Command, Office.Reply> {
                 var counted = new Counted(id, ++count);
                 label = "count=" + count + ";";
                 context.publish("count", counted);
+                calls.accept(Call.APPLY);
                 auditor.accept(context.index(), counted);
                 yield counted;
             }
@@ -62,7 +95,10 @@ class Office implements Machine<Office.Command, Office.Reply> {
                 count += 1000;
                 throw new IllegalStateException("a mistake in the machine");
             }
-            case GetCount() -> new Counted(0, count);
+            case GetCount() -> {
+                calls.accept(Call.QUERY);
+                yield new Counted(0, count);
+            }
             case Acquire() -> {
                 if (isLeased) {
                     throw new RpcError(ErrorCode.PRECONDITION_FAILED, "the lease is taken");
@@ -74,6 +110,7 @@ class Office implements Machine<Office.Command, Office.Reply> {
             }
             case Expire() -> {
                 isLeased = false;
+                calls.accept(Call.TIMER);
                 yield new Granted(0);
             }
         };

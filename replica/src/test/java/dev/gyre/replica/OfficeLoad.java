@@ -9,6 +9,7 @@ import dev.gyre.core.simulation.SimulationRun;
 import dev.gyre.raft.RaftProblem;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -41,6 +42,7 @@ final class OfficeLoad {
     private boolean isRestoring;
     private boolean isRestored;
     private boolean isServing;
+    private boolean mayRestoresFail;
 
     /** @param exercised receives the names of the rare situations that are reached */
     OfficeLoad(
@@ -75,6 +77,12 @@ final class OfficeLoad {
         if (world.hasMistakes()) {
             superviseHalts();
         }
+    }
+
+    /** Makes the operator try a damaged backup first, and repeat a restore that the machine has refused. */
+    OfficeLoad withFailingRestores() {
+        mayRestoresFail = true;
+        return this;
     }
 
     private Duration sometime() {
@@ -164,31 +172,45 @@ final class OfficeLoad {
         long floor = history.seenIndex();
         persist(operator::backup, backup -> {
             history.backedUp(world.countIn(backup), floor);
-            run.after(sometime().dividedBy(4), () -> upload(backup));
+            run.after(sometime().dividedBy(4), () -> upload(backup, mayRestoresFail));
         });
     }
 
-    private void upload(byte[] backup) {
-        persist(() -> operator.upload(backup), id -> {
-            isRestoring = true;
+    private void upload(byte[] backup, boolean isDamaged) {
+        var bytes = Arrays.copyOf(backup, backup.length - (isDamaged ? 3 : 0));
+        persist(() -> operator.upload(bytes), id -> {
+            isRestoring = !isDamaged;
+            persist(
+                    () -> commit(id),
+                    isConfirmed -> persist(this::read, index -> {
+                        isRestored = OfficeHistory.isAfterRestore(index);
+                        if (isDamaged) {
+                            assertThat(isRestored || isConfirmed)
+                                    .as("a damaged backup is restored")
+                                    .isFalse();
+                            exercised.add("a damaged backup is refused");
+                        } else if (isConfirmed || !mayRestoresFail) {
+                            assertThat(isRestored)
+                                    .as("the index %d after a restore has risen", index)
+                                    .isTrue();
+                        }
+                        if (!isRestored) {
+                            upload(backup, false);
+                        } else if (run.nowNanos() < OfficeRun.CHAOS.toNanos()) {
+                            exercised.add("a backup is restored during the faults");
+                        }
+                    }));
+        });
+    }
+
+    /** Returns a promise of whether a restore is confirmed. It fails if the request has to be repeated. */
+    private Promise<Boolean> commit(long upload) {
+        return operator.commit(upload).then(outcome -> {
             // After a restart of all nodes, a repeated commit is told only that the upload is gone.
-            Supplier<Promise<Boolean>> commit = () -> operator.commit(id)
-                    .then(outcome -> Promise.of(
-                            outcome instanceof Outcome.Failed<?>(var error)
-                                            && error.problem().is(RaftProblem.RESTORE_NOT_IN_PROGRESS)
-                                    ? new Outcome.Ok<>(true)
-                                    : outcome.map(done -> true)));
-            persist(commit, done -> {
-                isRestored = true;
-                if (run.nowNanos() < OfficeRun.CHAOS.toNanos()) {
-                    exercised.add("a backup is restored during the faults");
-                }
-                persist(
-                        this::read,
-                        index -> assertThat(OfficeHistory.isAfterRestore(index))
-                                .as("the index %d after a restore has risen", index)
-                                .isTrue());
-            });
+            boolean isOver = outcome instanceof Outcome.Failed<?>(var error)
+                    && (error.problem().is(RaftProblem.RESTORE_NOT_IN_PROGRESS)
+                            || (mayRestoresFail && !error.code().equals(ErrorCode.TEMPORARILY_UNAVAILABLE)));
+            return Promise.of(isOver ? new Outcome.Ok<>(false) : outcome.map(done -> true));
         });
     }
 

@@ -63,7 +63,7 @@ final class OfficeRun {
         /** Returns the count in a backup, which ends with the machine's own bytes. */
         int countIn(byte[] backup) {
             if (isOnDisk) {
-                return ByteBuffer.wrap(backup).getInt(backup.length - DiskOffice.STATE_BYTES);
+                return ByteBuffer.wrap(backup).getInt(backup.length - Office.STATE_BYTES);
             }
             var field = COUNT.matcher(new String(backup, StandardCharsets.ISO_8859_1));
             assertThat(field.find()).as("the backup has a count").isTrue();
@@ -168,7 +168,7 @@ final class OfficeRun {
      * Heals the faults when the loads are complete, and ends the run when they are complete again. A command whose client
      * has given up may be applied in between, and the watch then needs time to deliver it.
      */
-    private static void finishWhenComplete(SimulationRun<?> run, List<OfficeLoad> loads) {
+    static void finishWhenComplete(SimulationRun<?> run, List<OfficeLoad> loads) {
         if (loads.stream().allMatch(OfficeLoad::isComplete)) {
             run.finish();
         }

@@ -104,7 +104,7 @@ final class Operator {
         return client.call(node, new GroupRequest.Refuse(group, index), TIMEOUT).map(done -> true);
     }
 
-    private Promise<Admin> call(String node, Admin request) {
+    Promise<Admin> call(String node, Admin request) {
         return client.call(node, new GroupRequest.ForGroup(group, request), TIMEOUT)
                 .map(reply -> ((GroupRequest.ForGroupOk) reply).reply());
     }
