@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -134,9 +135,9 @@ public final class JoinProtocol<E> {
     /**
      * Starts the replica from the existing log, or starts to ask the other nodes if there is none.
      *
-     * @param deleteLog deletes a log that turns out to hold nothing
+     * @param deleteLog deletes a log that turns out to hold nothing, and then runs its argument
      */
-    public void start(boolean hasLog, Runnable deleteLog) {
+    public void start(boolean hasLog, Consumer<Runnable> deleteLog) {
         if (!hasLog) {
             seek();
             return;
@@ -145,10 +146,7 @@ public final class JoinProtocol<E> {
         storage.recovered().whenDone(outcome -> {
             var state = outcome.orThrow();
             if (isUnused(state)) {
-                storage.close().whenDone(closed -> {
-                    deleteLog.run();
-                    seek();
-                });
+                storage.close().whenDone(closed -> deleteLog.accept(this::seek));
             } else {
                 startReplica(storage, state);
             }

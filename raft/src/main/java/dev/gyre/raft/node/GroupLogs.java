@@ -53,6 +53,7 @@ final class GroupLogs {
         private final RaftOptions<E> options;
         private final FileActivity activity = new FileActivity();
         private @Nullable LogStorage<Proposal<E>> opened;
+        private boolean isDiscarding;
 
         private Log(RaftOptions<E> options) {
             this.options = options;
@@ -83,16 +84,21 @@ final class GroupLogs {
             return options.durability().isDurable() && GroupLogs.this.exists(options.group());
         }
 
-        /** Deletes the files of a log that holds nothing, and that the caller has closed. */
-        void discard() {
+        /**
+         * Deletes a log that holds nothing, and that the caller has closed. The next one must wait for the promise, because
+         * the journal would otherwise replay the old writes into its files.
+         */
+        Promise<?> discard() {
             opened = null;
-            var files = files();
-            files.list().stream().filter(LogFileNames::isOfLog).forEach(files::delete);
+            isDiscarding = true;
+            var deleted = stored().delete(options.group());
+            deleted.whenDone(outcome -> isDiscarding = false);
+            return deleted;
         }
 
         /** Returns whether no fsync or background work is in progress. */
         boolean isIdle() {
-            return activity.isIdle();
+            return activity.isIdle() && !isDiscarding;
         }
 
         /** Closes the log if it is open. It must be idle. */

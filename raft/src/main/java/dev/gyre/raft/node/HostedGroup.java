@@ -81,7 +81,7 @@ final class HostedGroup<E> {
     /** Starts the group when its log has been read and, if it has a join protocol, when that has let this node in. */
     void start() {
         if (join != null) {
-            join.start(log.exists(), log::discard);
+            join.start(log.exists(), this::discardLog);
         } else if (placement == null || log.exists()) {
             open();
         } else {
@@ -107,13 +107,19 @@ final class HostedGroup<E> {
                 .whenDone(outcome -> resources.loop().runVital(() -> {
                     var state = outcome.orThrow();
                     if (isUnused(storage, state) && (placement != null || hasOnlyWaited(state))) {
-                        storage.close()
-                                .whenDone(closed -> resources.loop().runVital(() -> {
-                                    log.discard();
-                                    start();
-                                }));
+                        storage.close().whenDone(closed -> discardLog(this::start));
                     } else {
                         group.start(storage, state);
+                    }
+                }));
+    }
+
+    private void discardLog(Runnable then) {
+        resources
+                .loop()
+                .runVital(() -> log.discard().whenDone(deleted -> {
+                    if (!isRetired) {
+                        resources.loop().runVital(then);
                     }
                 }));
     }

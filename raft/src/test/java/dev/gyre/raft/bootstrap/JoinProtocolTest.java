@@ -81,7 +81,7 @@ class JoinProtocolTest {
 
     @BeforeEach
     void seek() {
-        join.start(false, () -> {});
+        join.start(false, Runnable::run);
         node.run(Duration.ZERO);
         incarnation = ((RaftSeek) node.takeMessages().getFirst()).life();
     }
