@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.health.Finding;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.health.Severity;
 import dev.gyre.core.simulation.AdminFault;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -204,7 +206,18 @@ final class TenantRun {
             when(started, this::isOperatorDone, () -> loads.forEach(OfficeLoad::requireService));
             OfficeRun.finishWhenComplete(started, loads);
         });
+        watchForDamage(started);
         started.check(() -> check(started));
+    }
+
+    /** No fault of these runs corrupts a disk, so no log may be damaged, or lack an unknown number of entries. */
+    private void watchForDamage(SimulationRun<?> started) {
+        healths.forEach((node, health) -> assertThat(health.findings(Severity.WARNING))
+                .as("the problems of %s", node)
+                .noneMatch(finding -> finding.problem().is(RaftProblem.LOG_DAMAGED)
+                        || (finding.problem().is(RaftProblem.ENTRIES_MISSING)
+                                && finding.text().contains(Long.toString(Long.MAX_VALUE)))));
+        started.after(Duration.ofSeconds(1), () -> watchForDamage(started));
     }
 
     private boolean isOperatorDone() {
@@ -264,12 +277,15 @@ final class TenantRun {
         loads.forEach(OfficeLoad::check);
     }
 
-    /** Returns whether the wipe has struck a group that another founder had yet to enter. It must then wait for a recovery. */
+    /** Returns whether the wipe has struck a group in which another founder had yet to catch up. It must then wait for a recovery. */
     private boolean hasLostMajority() {
         var withoutLog = healths.values().stream()
-                .flatMap(health -> health.groupsNotReady().entrySet().stream())
-                .filter(group -> group.getValue().problem().is(RaftProblem.EMPTY_FOLDER))
-                .map(Map.Entry::getKey)
+                .flatMap(health -> Stream.concat(
+                                health.groupsNotReady().values().stream(), health.findings(Severity.WARNING).stream())
+                        .filter(finding -> finding.problem().is(RaftProblem.EMPTY_FOLDER)
+                                || finding.problem().is(RaftProblem.ENTRIES_MISSING))
+                        .map(Finding::component)
+                        .distinct())
                 .toList();
         return Set.copyOf(withoutLog).size() < withoutLog.size();
     }
