@@ -18,6 +18,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
@@ -34,6 +36,15 @@ public final class AllGroups {
 
     /** Enough to overlap the round trips and syncs of small groups, without copying many large states at once. */
     private static final int WORKERS = 8;
+
+    /**
+     * The membership changes that each worker has open. A new member starts a group only after the leader's first
+     * append, so a small group mostly waits for an election timeout, after which that is repeated.
+     */
+    private static final int CHANGES_PER_WORKER = 8;
+
+    /** From this size on, copying a state takes longer than that wait. */
+    private static final long LARGE_STATE_BYTES = 8 << 20;
 
     /**
      * Receives the outcome of each group.
@@ -56,6 +67,7 @@ public final class AllGroups {
     private final Cluster cluster;
     private final AdminClient main;
     private final Listener listener;
+    private final Semaphore largeCopies = new Semaphore(WORKERS);
 
     AllGroups(Cluster cluster, AdminClient main, Listener listener) {
         this.cluster = cluster;
@@ -74,7 +86,11 @@ public final class AllGroups {
         var unused = furtherGroups(); // fails before any change if the cluster has no catalogue
         boolean isNew = add(main, node, address);
         var names = withMain(furtherGroups().keySet());
-        return run(names, names.size(), (name, group) -> name.equals(MAIN) ? isNew : add(group, node, address));
+        return run(
+                names,
+                names.size(),
+                CHANGES_PER_WORKER,
+                (name, group) -> name.equals(MAIN) ? isNew : add(group, node, address));
     }
 
     /** Removes a node from every further group and, if that has succeeded, from the main group. */
@@ -116,7 +132,7 @@ public final class AllGroups {
 
     private SortedMap<String, Outcome<Boolean>> retire(String node, Step step) {
         var names = furtherGroups().keySet();
-        var outcomes = run(names, names.size() + 1, step);
+        var outcomes = run(names, names.size() + 1, CHANGES_PER_WORKER, step);
         boolean isNeeded = !haveSucceeded(outcomes);
         outcomes.putAll(run(List.of(MAIN), names.size() + 1, (name, group) -> {
             if (isNeeded) {
@@ -134,8 +150,14 @@ public final class AllGroups {
         return outcomes;
     }
 
-    private static boolean add(AdminClient group, String node, Optional<String> address) {
-        return changes(() -> group.addMember(node, address), RaftProblem.ALREADY_A_MEMBER);
+    private boolean add(AdminClient group, String node, Optional<String> address) {
+        int permits = group.status().stateBytes() >= LARGE_STATE_BYTES ? 1 : 0;
+        largeCopies.acquireUninterruptibly(permits);
+        try {
+            return changes(() -> group.addMember(node, address), RaftProblem.ALREADY_A_MEMBER);
+        } finally {
+            largeCopies.release(permits);
+        }
     }
 
     private static boolean remove(AdminClient group, String node) {
@@ -251,25 +273,36 @@ public final class AllGroups {
     }
 
     private SortedMap<String, Outcome<Boolean>> run(Collection<String> names, int total, Step step) {
+        return run(names, total, 1, step);
+    }
+
+    private SortedMap<String, Outcome<Boolean>> run(
+            Collection<String> names, int total, int stepsPerWorker, Step step) {
         var waiting = new ConcurrentLinkedQueue<>(names);
         var outcomes = new TreeMap<String, Outcome<Boolean>>();
-        // Each worker has its own connections, because all parts of a backup must come from one node.
-        Runnable worker = () -> {
-            try (var admin = AdminClient.of(cluster)) {
-                for (var name = waiting.poll(); name != null; name = waiting.poll()) {
-                    var outcome = attempt(step, name, admin.inGroup(name));
-                    synchronized (outcomes) {
-                        outcomes.put(name, outcome);
-                        listener.finished(name, outcome, total);
-                    }
+        Consumer<AdminClient> drain = admin -> {
+            for (var name = waiting.poll(); name != null; name = waiting.poll()) {
+                var outcome = attempt(step, name, admin.inGroup(name));
+                synchronized (outcomes) {
+                    outcomes.put(name, outcome);
+                    listener.finished(name, outcome, total);
                 }
             }
         };
-        CompletableFuture.allOf(IntStream.range(0, Math.min(WORKERS, names.size()))
-                        .mapToObj(i -> CompletableFuture.runAsync(worker, Thread::startVirtualThread))
+        // Each worker has its own connections, because all parts of a backup must come from one node.
+        inParallel(Math.min(WORKERS, names.size()), () -> {
+            try (var admin = AdminClient.of(cluster)) {
+                inParallel(stepsPerWorker, () -> drain.accept(admin));
+            }
+        });
+        return outcomes;
+    }
+
+    private static void inParallel(int threads, Runnable task) {
+        CompletableFuture.allOf(IntStream.range(0, threads)
+                        .mapToObj(i -> CompletableFuture.runAsync(task, Thread::startVirtualThread))
                         .toArray(CompletableFuture<?>[]::new))
                 .join();
-        return outcomes;
     }
 
     private static Outcome<Boolean> attempt(Step step, String name, AdminClient group) {
