@@ -434,7 +434,7 @@ public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<
      * @since 0.4.0
      */
     public CompletableFuture<List<Problem>> findings() {
-        return Fallbacks.orElse(inspect(service::findings), service.raft().internals()::findingsIfBlocked);
+        return Fallbacks.orElse(inspect(service::findings), service.member()::findingsIfBlocked);
     }
 
     /** Returns a future of the members that this replica {@linkplain RaftService#liveMembers believes to be alive}. */

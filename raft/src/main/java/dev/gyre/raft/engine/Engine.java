@@ -495,6 +495,11 @@ public final class Engine implements StateAdmin {
         return internals.refusal();
     }
 
+    /** Returns the last known findings if the node's thread has stalled. Any thread may call this. */
+    public Optional<List<Problem>> findingsIfBlocked() {
+        return internals.findingsIfBlocked();
+    }
+
     /** Returns what needs an operator's attention. */
     public List<Problem> problems() {
 

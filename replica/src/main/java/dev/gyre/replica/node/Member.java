@@ -324,6 +324,11 @@ public final class Member<C, R, S extends Machine<C, R>> {
         return leadership.leaderId();
     }
 
+    /** See {@link Engine#findingsIfBlocked}. */
+    public Optional<List<Problem>> findingsIfBlocked() {
+        return engine.findingsIfBlocked();
+    }
+
     public LeaderLease lease() {
         return leadership.lease();
     }
