@@ -7,6 +7,7 @@ import dev.gyre.admin.AdminClient;
 import dev.gyre.admin.Cluster;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.simulation.Fault;
 import dev.gyre.net.NetSettings;
@@ -323,6 +324,12 @@ class FailingCallsTest {
                     .extracting(tenant -> tenant.raft().isRunning())
                     .containsExactly(true, false, true));
             expectProblem(script, RaftProblem.MACHINE_FAILED);
+            script.get(
+                    () -> script.operator(Wire.MAIN).problems("n1"),
+                    problems -> assertThat(problems)
+                            .extracting(Problem::code)
+                            .containsOnly("machine-failed", "group-stopped")
+                            .containsOnlyOnce("group-stopped"));
             script.expect(() -> client.submit(1L), 3L);
         });
     }

@@ -101,8 +101,8 @@ public final class Snapshotter<E> {
         if (unansweredRequests >= REQUESTS_BEFORE_WARNING && Integer.bitCount(unansweredRequests) == 1) {
             log.warn(
                     "{}: {} bytes of log are waiting for a snapshot that has been requested {} times. The log keeps"
-                            + " growing on disk and in memory. Call RaftService.snapshot"
-                            + " on RaftEvent.SnapshotRequested",
+                            + " growing on disk and in memory. A service that embeds RaftService must call snapshot"
+                            + " on RaftEvent.SnapshotRequested. A Replica or ReplicatedNode does so itself, when it is its turn",
                     label,
                     logBytes,
                     unansweredRequests);

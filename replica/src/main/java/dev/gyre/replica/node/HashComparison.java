@@ -154,7 +154,8 @@ final class HashComparison {
     private static Problem describe(String member, long index) {
         return RaftProblem.STATE_DIVERGED.problem(
                 "the state of " + member + " differs from this node's since index " + index + " at the latest. The"
-                        + " machine is not deterministic, or the nodes run different programs under the same version. Correct"
+                        + " machine is not deterministic, or the nodes run different programs under the same version. If you are"
+                        + " deploying a machine with other fields, finish that first. If the difference remains, correct"
                         + " the program, and replace the nodes whose state is wrong");
     }
 }

@@ -291,8 +291,10 @@ public final class ReplicaNode {
         var problems = new ArrayList<>(own);
         problems.addAll(catalogue().problems());
         var byGroup = new TreeMap<String, List<Problem>>();
+        // A member that has stopped because of its machine reports that itself.
+        var running = new TreeSet<>(groups().names());
         members.forEach((name, member) -> {
-            if (!name.equals(Wire.MAIN) && member.leader().isEmpty()) {
+            if (!name.equals(Wire.MAIN) && member.leader().isEmpty() && running.contains(name)) {
                 byGroup.put(
                         name,
                         List.of(RaftProblem.NO_LEADER.problem(node.nodeId()
@@ -300,9 +302,9 @@ public final class ReplicaNode {
                                 + " A new group may also wait until all nodes run")));
             }
         });
-        var running = new TreeSet<>(groups().names());
+
         storedGroups().stream()
-                .filter(name -> !running.contains(name))
+                .filter(name -> !running.contains(name) && !members.containsKey(name))
                 .forEach(name -> byGroup.put(
                         name,
                         List.of(RaftProblem.GROUP_STOPPED.problem("it has files at " + node.nodeId()
