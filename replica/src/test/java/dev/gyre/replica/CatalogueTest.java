@@ -125,7 +125,7 @@ class CatalogueTest {
             var request = create(script, "a", "n1");
             var isCut = new AtomicBoolean();
             script.then(() -> {
-                request.get();
+                var unused = request.get();
                 simulation.every(Duration.ofMillis(1), () -> {
                     if (!isCut.get() && tenants.storedAt("n1").contains("a")) {
                         isCut.set(true);
