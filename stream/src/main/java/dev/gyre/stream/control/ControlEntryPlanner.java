@@ -187,8 +187,12 @@ final class ControlEntryPlanner {
                 && !heard.haveShown(state.lastCommitted().orElseThrow().snapshot());
     }
 
-    /** Returns the time at which the next such snapshot is due, or {@link Long#MAX_VALUE} if none is. */
+    /** Returns the time at which the next snapshot is due, or {@link Long#MAX_VALUE} if none is. */
     long wakeAt() {
+        if (state.isIdle() && state.isRescaledSinceSnapshot() && !wasLastSnapshotCommitted()) {
+            // No periodic snapshot overtakes this one, which is due just after the delay.
+            return operation.sinceNanos() + settings.retryDelay().toNanos() + 1;
+        }
         return snapshotInterval()
                 .filter(interval -> state.isIdle())
                 .map(interval -> operation.sinceNanos() + interval.toNanos())

@@ -36,4 +36,18 @@ class PeriodicSnapshotTest extends Coordinating {
 
         assertThat(state.phase()).isEqualTo(JobPhase.COMPLETE);
     }
+
+    @Test
+    void coordinatorWakesWhenTheFailedSnapshotAfterARescaleMayBeRetried() {
+        run();
+        alive(3);
+        ask(new Request.RescaleTo("grow", 3));
+        List.of(1, 2, 3).forEach(worker -> report(worker, new Report.RescaleDone(1, 2)));
+        report(3, new Report.SnapshotFailed(1, 1, "the leader of the store has changed"));
+
+        long wakeAt = step(new ControlInput.Tick()).wakeAt();
+
+        assertThat(coordinator.step(new ControlInput.Tick(), wakeAt).propose())
+                .contains(new ControlEntry.BeginSnapshot(2, 1, 2, Optional.empty()));
+    }
 }
