@@ -124,7 +124,7 @@ class AccessMatrixTest {
             asked/snapshot_now asked/rescale_to asked/rescale_onto asked/cancel_rescale asked/suspend asked/resume""",
             MEMBERS,
             """
-            framed linked announced for_job observed reported solicited job_snapshot_in_use woken change_group no_snapshot_message
+            framed linked announced for_job observed reported solicited job_snapshot_in_use job_snapshot_damaged woken change_group no_snapshot_message
             answered rescale_ok resume_job_ok job_graph_ok job_metrics_ok job_query_ok job_route_ok job_status_ok nodes_ok node_list
             job_last_commit job_last_commit_ok""");
 

@@ -91,6 +91,8 @@ class ClusterHostsTest {
     void spareReplacesANodeThatShutsDownWithoutAHeartbeatTimeout() throws Exception {
         try (var host = start(3, "out", SETTINGS)) {
             await(host, status -> status.alive().size() == 3);
+            // A leader that has missed a listing of the input would ask again only after a quarter of the timeout.
+            awaitCounts("out", 1);
             var onto = new Request.RescaleOnto("move", List.of(2));
             host.client(JobMessage.class)
                     .call("n0", new JobMessage.Asked(onto), PATIENCE)
