@@ -99,7 +99,7 @@ public interface Machine<C, R> {
      * Returns a copy of a machine in memory for a snapshot, a backup, its size or its hash, so that commands can be
      * applied while another thread reads the copy. By default the replica freezes the machine itself, which works if its
      * collections hold immutable values, and takes constant time for a {@link dev.gyre.core.collect.FreezableMap}.
-     * Otherwise commands wait, and the leader takes the snapshot of a large machine from a follower.
+     * Otherwise commands wait.
      *
      * <p>The copy may share immutable objects with
      * this machine, but nothing that {@link #apply} can change.

@@ -50,7 +50,6 @@ class SnapshotTurnsTest {
     private final List<Pass> writes = new ArrayList<>();
     private final List<Pass> hashes = new ArrayList<>();
     private String leader = "";
-    private boolean areFollowersUnreadable;
 
     private final class Codec implements SnapshotCodec<Blob> {
         private final SlowCalls calls;
@@ -75,7 +74,6 @@ class SnapshotTurnsTest {
                     .isTrue();
             var out = new DataOutputStream(stream);
             out.write(new byte[STATE_BYTES]);
-            out.writeUTF(node);
             out.writeBoolean(blob.isCopied);
             out.writeLong(blob.sum);
         }
@@ -84,9 +82,6 @@ class SnapshotTurnsTest {
         public Blob read(InputStream stream) throws IOException {
             var in = new DataInputStream(stream);
             in.skipNBytes(STATE_BYTES);
-            if (!in.readUTF().equals(node) && areFollowersUnreadable) {
-                throw new IOException("written by another program");
-            }
             return new Blob(in.readBoolean(), in.readLong());
         }
 
@@ -133,17 +128,11 @@ class SnapshotTurnsTest {
     }
 
     @Test
-    void leaderLeavesThePassesOverAStateWithoutAFrozenViewToItsFollowers() {
+    void leaderEncodesAStateWithoutAFrozenViewItselfButLeavesItsHashesToTheFollowers() {
         simulate(false, () -> {
-            assertThat(writes).extracting(Pass::node).isNotEmpty().doesNotContain(leader);
+            assertThat(writes).extracting(Pass::node).contains(leader);
             assertThat(hashes).extracting(Pass::node).isNotEmpty().doesNotContain(leader);
         });
-    }
-
-    @Test
-    void leaderEncodesItsOwnStateIfItCannotReadAFollowers() {
-        areFollowersUnreadable = true;
-        simulate(false, () -> assertThat(writes).extracting(Pass::node).contains(leader));
     }
 
     @Test

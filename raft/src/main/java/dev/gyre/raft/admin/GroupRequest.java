@@ -82,10 +82,6 @@ public sealed interface GroupRequest extends Envelope {
     @JsonTypeName("raft_ask_state_ok")
     record AskStateOk(boolean isBusy) implements GroupRequest {}
 
-    /** Reads a snapshot that a follower takes for its leader. The reply is a {@link BackupPart}. */
-    @JsonTypeName("raft_read_image")
-    record ReadImage(String group, long image, long offset) implements GroupRequest {}
-
     /** Discards the upload of a restore that has not been committed. The reply is an {@link AbortRestoreOk}. */
     @Requires(Role.ADMIN)
     @JsonTypeName("raft_abort_restore")

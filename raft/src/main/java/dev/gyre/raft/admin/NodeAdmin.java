@@ -133,10 +133,6 @@ public final class NodeAdmin {
                 yield Promises.ok(
                         new GroupRequest.AskStateOk(group(ask.group()).state().isBusy()));
             }
-            case GroupRequest.ReadImage read -> {
-                authorize("raft_read_image", Role.MEMBER, read, network);
-                yield group(read.group()).state().readImage(read.image(), read.offset());
-            }
             case GroupRequest.AbortRestore abort -> {
                 authorize("raft_abort_restore", Role.ADMIN, abort, network);
                 yield group(abort.group()).abortRestore(abort);

@@ -39,12 +39,6 @@ public final class Peers {
                 .map(reply -> ((GroupRequest.AskStateOk) reply).isBusy());
     }
 
-    /** Reads a part of a member's snapshot; see {@link StateAdmin#readImage}. */
-    public Promise<GroupRequest.BackupPart> readImage(String member, long id, long offset, Duration timeout) {
-        return named.rpc(member, new GroupRequest.ReadImage(group, id, offset), timeout)
-                .map(GroupRequest.BackupPart.class::cast);
-    }
-
     private static Promise<Admin> unwrap(Promise<GroupRequest> reply) {
         return reply.map(envelope -> ((GroupRequest.ForGroupOk) envelope).reply());
     }

@@ -33,11 +33,6 @@ public interface StateAdmin {
         return false;
     }
 
-    /** Returns a part of a snapshot for the leader, and first takes the snapshot if {@code id} is 0. */
-    default Promise<GroupRequest.BackupPart> readImage(long id, long offset) {
-        throw new RpcError(ErrorCode.NOT_SUPPORTED, "this node takes no snapshots for its leader");
-    }
-
     /** Discards the upload of a restore, and returns whether there was one. */
     default Promise<Boolean> abortRestore() {
         throw new RpcError(ErrorCode.NOT_SUPPORTED, "this node cannot abort a restore");

@@ -82,7 +82,6 @@ public final class Engine implements StateAdmin {
     private final StateBudget.Share share;
     private final boolean isBudgeted;
     private final Backups backups;
-    private final Backups snapshotsForLeader;
     private final Restores restores;
     private final DoubleConsumer sizeGauge;
     private long reportedBytes = -1;
@@ -121,8 +120,7 @@ public final class Engine implements StateAdmin {
         executor = new StateExecutor(node, raft::holdDelivery, isOnDisk, group, internals.health(), this::afterWork);
         turns = new Turns(node, raft, admin.peers());
         var passes = new Passes(node, executor, isOnDisk, group, internals.health());
-        var fetcher = new ImageFetcher(admin.peers(), raft, passes, holder, scratch);
-        images = new Images(node.nodeId() + " " + group, executor, passes, fetcher, quota, scratch);
+        images = new Images(node.nodeId() + " " + group, executor, passes, quota, scratch);
         persistence = new Persistence(
                 node,
                 raft,
@@ -137,14 +135,7 @@ public final class Engine implements StateAdmin {
                     driver.restored(index);
                 },
                 driver::checkpointDelayed);
-        surveys =
-                new Surveys(node, holder, executor, passes, turns, quota, persistence::takeSnapshot, this::reportSize);
-        snapshotsForLeader = new Backups(
-                node,
-                Optional.empty(),
-                scratch,
-                () -> Promises.andThen(raft.read(), index -> node.guarded(persistence.snapshotForLeader())),
-                images::release);
+        surveys = new Surveys(node, holder, executor, passes, turns, quota, this::reportSize);
         backups = new Backups(
                 node,
                 holder.folder(),
@@ -462,11 +453,6 @@ public final class Engine implements StateAdmin {
     @Override
     public boolean isBusy() {
         return turns.isBusy();
-    }
-
-    @Override
-    public Promise<GroupRequest.BackupPart> readImage(long id, long offset) {
-        return snapshotsForLeader.read(id, offset);
     }
 
     // ---- the group

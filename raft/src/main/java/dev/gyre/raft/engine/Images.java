@@ -22,11 +22,7 @@ final class Images {
     /** The state as it was after the entry at {@code logIndex}. Its receiver has to {@link #release} it. */
     record Encoded(long logIndex, State.Image image) {}
 
-    private record Request(
-            Callable<Passes.Source<State.Image>> source,
-            Optional<String> follower,
-            boolean isSpooled,
-            Promise<Encoded> result) {}
+    private record Request(Callable<Passes.Source<State.Image>> source, boolean isSpooled, Promise<Encoded> result) {}
 
     /** A request is refused beyond this. One is for a snapshot, and the others are backups that are taken at once. */
     private static final int MAX_WAITING = 8;
@@ -34,7 +30,6 @@ final class Images {
     private final String label;
     private final StateExecutor executor;
     private final Passes passes;
-    private final ImageFetcher fetcher;
     private final StateQuota quota;
     private final Optional<Path> scratch;
     private final ArrayDeque<Request> requests = new ArrayDeque<>();
@@ -42,17 +37,10 @@ final class Images {
     private Optional<Problem> problem = Optional.empty();
 
     /** @param label the node and the group, for log lines */
-    Images(
-            String label,
-            StateExecutor executor,
-            Passes passes,
-            ImageFetcher fetcher,
-            StateQuota quota,
-            Optional<Path> scratch) {
+    Images(String label, StateExecutor executor, Passes passes, StateQuota quota, Optional<Path> scratch) {
         this.label = label;
         this.executor = executor;
         this.passes = passes;
-        this.fetcher = fetcher;
         this.quota = quota;
         this.scratch = scratch;
     }
@@ -60,41 +48,26 @@ final class Images {
     /**
      * Encodes the state when it is this request's turn.
      *
-     * @param follower the member whose snapshot is used if entries would have to wait for this one's
      * @param isSpooled whether to move the image to a file, after which it needs no heap and no code of the application
      */
-    Promise<Encoded> encode(Callable<Passes.Source<State.Image>> source, Optional<String> follower, boolean isSpooled) {
+    Promise<Encoded> encode(Callable<Passes.Source<State.Image>> source, boolean isSpooled) {
         if (requests.size() == MAX_WAITING) {
             return Promises.unavailable(RaftProblem.GROUP_BUSY.problem(MAX_WAITING + " backups are already waiting"));
         }
-        var request = new Request(source, follower, isSpooled, new Promise<>());
+        var request = new Request(source, isSpooled, new Promise<>());
         requests.add(request);
         if (requests.size() == 1) {
-            start(request, follower.isEmpty());
+            start(request);
         }
         return request.result;
     }
 
-    private void start(Request request, boolean mayPause) {
-        passes.run("capture the state", mayPause, request.source, result -> {
+    private void start(Request request) {
+        passes.run("capture the state", true, request.source, result -> {
             switch (result) {
                 case Passes.Done<State.Image> done -> complete(done, request.isSpooled);
-                case Passes.Declined<State.Image>(var mark) -> fetch(request, mark);
                 case Passes.Obstructed<State.Image>(var reason) -> finish(Outcome.of(reason));
                 case Passes.Failed<State.Image>(var reason) -> failed(reason);
-            }
-        });
-    }
-
-    private void fetch(Request request, StateQuota.Mark mark) {
-        var follower = request.follower.orElseThrow();
-        fetcher.fetch(follower).whenDone(outcome -> {
-            if (outcome instanceof Outcome.Ok<Encoded>(var encoded)) {
-                succeeded(encoded, mark);
-            } else {
-                log.info(
-                        "{}: commands wait for a snapshot, because {} has provided none: {}", label, follower, outcome);
-                start(request, true);
             }
         });
     }
@@ -138,7 +111,7 @@ final class Images {
         var next = requests.peekFirst();
         finished.result.complete(outcome);
         if (next != null) {
-            start(next, next.follower.isEmpty());
+            start(next);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.raft.engine;
 
+import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
@@ -47,9 +48,6 @@ final class Passes {
 
     /** The pass has read the state as it was after the entry at {@code logIndex}. */
     record Done<T>(long logIndex, StateQuota.Mark mark, T value) implements Result<T> {}
-
-    /** The state has no frozen view, and entries were not allowed to wait. */
-    record Declined<T>(StateQuota.Mark mark) implements Result<T> {}
 
     /** The state cannot be read for now. */
     record Obstructed<T>(RpcError reason) implements Result<T> {}
@@ -158,7 +156,8 @@ final class Passes {
             if (capture.isCopy()) {
                 resume();
             } else if (!mayPause) {
-                finish(new Declined<>(Objects.requireNonNull(source).mark));
+                finish(new Obstructed<>(
+                        new RpcError(ErrorCode.TEMPORARILY_UNAVAILABLE, "entries would have to wait for the pass")));
                 return;
             }
             inBackground(capture.pass(), value -> {

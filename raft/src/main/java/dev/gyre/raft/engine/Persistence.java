@@ -11,7 +11,6 @@ import dev.gyre.raft.admin.Promises;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
@@ -209,7 +208,7 @@ final class Persistence {
             return Promises.ok(true);
         }
         var durable = new Promise<Boolean>();
-        encodeSnapshot(Optional.empty()).whenDone(isWritten -> {
+        encodeSnapshot().whenDone(isWritten -> {
             if (isWritten.orThrow()) {
                 awaitSnapshot(index, durable);
             } else {
@@ -265,20 +264,14 @@ final class Persistence {
         // A client that gets no answer asks the next member, so a checkpoint that hangs would stop them all.
         return Promises.andThen(
                 turns.ask(),
-                answers -> answers.busy().isEmpty()
+                busy -> busy.isEmpty()
                         ? encode(holder::backup)
-                        : Promises.unavailable(RaftProblem.GROUP_BUSY.problem(
-                                "the machine of " + answers.busy().getFirst()
-                                        + " is taking a checkpoint: try again, and restart that node if this lasts")));
-    }
-
-    /** Returns a snapshot for a leader that would have to stop for its own. */
-    Promise<Images.Encoded> snapshotForLeader() {
-        return encode(snapshotSource()).map(ImageFetcher::withIndex);
+                        : Promises.unavailable(RaftProblem.GROUP_BUSY.problem("the machine of " + busy.getFirst()
+                                + " is taking a checkpoint: try again, and restart that node if this lasts")));
     }
 
     private Promise<Images.Encoded> encode(Callable<Passes.Source<State.Image>> source) {
-        var image = images.encode(source, Optional.empty(), false);
+        var image = images.encode(source, false);
         turns.occupy(image);
         image.whenDone(outcome -> scheduleRecheck());
         return image;
@@ -306,14 +299,9 @@ final class Persistence {
         snapshot = attempt;
         isCheckpointOwed = false;
         if (isOnDisk() || !quota.isLarge()) {
-            encodeSnapshot(Optional.empty()).whenDone(attempt::complete);
+            encodeSnapshot().whenDone(attempt::complete);
         } else {
-            turns.await(idle -> {
-                var follower = turns.leads(1) && !idle.isEmpty()
-                        ? Optional.of(idle.get(node.random().nextInt(idle.size())))
-                        : Optional.<String>empty();
-                encodeSnapshot(follower).whenDone(attempt::complete);
-            });
+            turns.await(() -> encodeSnapshot().whenDone(attempt::complete));
         }
         return attempt;
     }
@@ -327,13 +315,13 @@ final class Persistence {
     }
 
     /** Returns a promise of whether Raft has been given a snapshot. It does not fail. */
-    private Promise<Boolean> encodeSnapshot(Optional<String> follower) {
+    private Promise<Boolean> encodeSnapshot() {
         unsavedBytes = 0;
         dueBytes = 0;
         long generation = rollbacks;
         // A checkpoint that throws in Raft's writer would stop the node, and a restore in progress needs the heap.
-        var image = images.encode(
-                snapshotSource(), follower, isOnDisk() || holder.upload().isPresent());
+        var image =
+                images.encode(snapshotSource(), isOnDisk() || holder.upload().isPresent());
         turns.occupy(image);
         return image.map(encoded -> provide(encoded, generation)).then(outcome -> {
             if (outcome instanceof Outcome.Ok) {
@@ -372,9 +360,7 @@ final class Persistence {
     }
 
     private boolean provide(Images.Encoded encoded, long generation) {
-        // A follower's snapshot may end with entries of Raft itself, of which the engine does not learn.
-        long lastIndex = isOnDisk() ? deliveredIndex : raft.status().appliedIndex();
-        if (generation != rollbacks || encoded.logIndex() > lastIndex) {
+        if (generation != rollbacks || encoded.logIndex() > deliveredIndex) {
             images.release(encoded); // a rollback or a restore has overtaken the request
             node.timers().after(COMMIT_INTERVAL, this::takeSnapshot);
             return false;

@@ -6,8 +6,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** An image that has been written to a spool, where it begins at {@code offset}. */
-record SpooledImage(Spool spool, long offset, OptionalLong sizeBytes) implements State.Image {
+/** An image that has been written to a spool. */
+record SpooledImage(Spool spool, OptionalLong sizeBytes) implements State.Image {
     /** Copies an image, which stays open. */
     static SpooledImage of(State.Image image, Optional<Path> scratch) throws IOException {
         var spool = Spool.temporary(scratch);
@@ -17,12 +17,12 @@ record SpooledImage(Spool spool, long offset, OptionalLong sizeBytes) implements
             spool.delete();
             throw e;
         }
-        return new SpooledImage(spool, 0, image.sizeBytes());
+        return new SpooledImage(spool, image.sizeBytes());
     }
 
     @Override
     public void write(OutputStream out) throws IOException {
-        try (var in = spool.read(offset)) {
+        try (var in = spool.read(0)) {
             in.transferTo(out);
         }
     }

@@ -9,7 +9,6 @@ import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Keeps the size of the state up to date for the quota, the node's budget and the gauge, and computes hashes. A pass for a
@@ -31,7 +30,6 @@ final class Surveys {
     private final Passes passes;
     private final Turns turns;
     private final StateQuota quota;
-    private final Supplier<Promise<?>> takeSnapshot;
     private final Runnable publish;
     private Promise<Boolean> pass = Promises.ok(true);
     private boolean isMeasuring;
@@ -48,7 +46,6 @@ final class Surveys {
             Passes passes,
             Turns turns,
             StateQuota quota,
-            Supplier<Promise<?>> takeSnapshot,
             Runnable publish) {
         this.node = node;
         this.holder = holder;
@@ -56,7 +53,6 @@ final class Surveys {
         this.passes = passes;
         this.turns = turns;
         this.quota = quota;
-        this.takeSnapshot = takeSnapshot;
         this.publish = publish;
     }
 
@@ -96,13 +92,9 @@ final class Surveys {
         isMeasuring = true;
         pass = new Promise<>();
         hasBraked = false;
-        passes.run("measure the state", !(quota.isLarge() && turns.leads(1)), () -> holder.survey(false), result -> {
+        passes.run("measure the state", true, () -> holder.survey(false), result -> {
             pass.complete(new Outcome.Ok<>(true));
-            if (result instanceof Passes.Declined) {
-                takeSnapshot.get().whenDone(outcome -> finish(result)); // which a follower provides
-            } else {
-                finish(result);
-            }
+            finish(result);
         });
     }
 
@@ -113,10 +105,6 @@ final class Surveys {
                 record(done);
             } else if (result instanceof Passes.Failed<State.Survey>(var reason)) {
                 quota.notMeasurable(reason);
-            } else if (result instanceof Passes.Declined<State.Survey>(var mark)
-                    && mark.measurements() == quota.mark().measurements()
-                    && holder.obstacle().isEmpty()) {
-                quota.notMeasurable("no snapshot could be taken");
             }
             changed();
         });

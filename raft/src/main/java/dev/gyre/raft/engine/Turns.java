@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 
 /**
  * Keeps the members of a group from capturing their states at the same time. A member asks the others before it begins.
@@ -26,9 +25,6 @@ final class Turns {
 
     /** The pause is random, because members that ask at the same moment all find each other busy. */
     private static final int MAX_PAUSE_MILLIS = 200;
-
-    /** The other members that have answered. */
-    record Answers(List<String> idle, List<String> busy) {}
 
     private final NodeContext<?, Runnable> node;
     private final RaftService<?> raft;
@@ -71,40 +67,41 @@ final class Turns {
         until.whenDone(outcome -> activities--);
     }
 
-    /** Asks the other members. The promise does not fail. */
-    Promise<Answers> ask() {
+    /** Returns a promise of the other members that are busy. It does not fail. */
+    Promise<List<String>> ask() {
         var others = others();
         current.retainAll(others);
         return Promise.all(others.stream()
                         .map(member -> peers.isBusy(member, ASK_TIMEOUT))
                         .toList())
                 .map(outcomes -> {
-                    var answers = new Answers(new ArrayList<>(), new ArrayList<>());
+                    List<String> busy = new ArrayList<>();
                     for (int i = 0; i < others.size(); i++) {
                         if (outcomes.get(i) instanceof Outcome.Ok<Boolean>(var isBusy)) {
                             current.add(others.get(i));
-                            (isBusy ? answers.busy : answers.idle).add(others.get(i));
+                            if (isBusy) {
+                                busy.add(others.get(i));
+                            }
                         } else if (outcomes.get(i) instanceof Outcome.Failed<Boolean>(var error)
                                 && error.code().equals(ErrorCode.NOT_SUPPORTED)) {
                             current.remove(others.get(i));
                         }
                     }
-                    return answers;
+                    return busy;
                 });
     }
 
-    /** Runs an action with the idle members, when no other member is busy. */
-    void await(Consumer<List<String>> action) {
+    /** Runs an action when no other member is busy. */
+    void await(Runnable action) {
         await(node.nowNanos(), action);
     }
 
-    private void await(long sinceNanos, Consumer<List<String>> action) {
+    private void await(long sinceNanos, Runnable action) {
         var asked = ask();
         occupy(asked);
         asked.whenDone(outcome -> {
-            var answers = outcome.orThrow();
-            if (answers.busy.isEmpty() || node.nowNanos() - sinceNanos >= MAX_WAIT_NANOS) {
-                action.accept(answers.idle);
+            if (outcome.orThrow().isEmpty() || node.nowNanos() - sinceNanos >= MAX_WAIT_NANOS) {
+                action.run();
             } else {
                 node.timers()
                         .after(
