@@ -143,7 +143,7 @@ public final class AllGroups {
             }
             return remove(group, node);
         }));
-        // Until now, the node was among the founders of every new group.
+        // Groups that were created during the first pass still have the node among their founders.
         var created = furtherGroups().keySet();
         created.removeAll(names);
         outcomes.putAll(run(created, outcomes.size() + created.size(), step));

@@ -32,7 +32,7 @@ record Form(
     /** The tag of the first form of the {@link Schema}. */
     static final int FIRST = 2;
 
-    /** What follows the tag. */
+    /** The encoding of the bytes after the tag. */
     enum Encoding {
         /** A {@link Scalar}. */
         SCALAR,

@@ -13,7 +13,7 @@ abstract class Layout {
     /** Whether it matters if two references lead to the same value. */
     final boolean hasIdentity;
 
-    /** Tells the classes in a slot apart in a hash, but lets a class be renamed if no snapshot names it. */
+    /** The hash seed that distinguishes the classes in a slot. A class that no snapshot names may be renamed. */
     final long seed;
 
     Layout(Form form, boolean hasIdentity) {

@@ -18,7 +18,7 @@ final class Surveys {
     /** How long the size of a small or tracked state may be out of date. */
     private static final long REFRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** The same above the quota, where clients wait for the effect of their deletions. */
+    /** The refresh interval above the quota, where clients wait for the effect of their deletions. */
     private static final long URGENT_REFRESH_NANOS = Duration.ofMillis(50).toNanos();
 
     /** Entries wait this long at most for a measurement that is overdue, because it may never return. */

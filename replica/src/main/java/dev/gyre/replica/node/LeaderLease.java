@@ -46,7 +46,7 @@ public final class LeaderLease {
         /** Returns a promise of whether a majority has followed this leader at some time after the call. */
         Promise<Boolean> confirm();
 
-        /** Tells the other members that no task runs with this token or an earlier one. */
+        /** Notifies the other members that no task runs with this token or an earlier one. */
         void release(long token);
     }
 

@@ -255,7 +255,7 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
         };
     }
 
-    /** Has a second machine restore a backup, unless the factory cannot make one that is independent of the first. */
+    /** Restores a backup into a second machine, if the factory can create one that is independent of the first. */
     private void rehearseIn(Path staging, Callable<InputStream> backup) throws Exception {
         var opened = Attempt.of(() -> (DiskMachine<?, ?>) program.factory().apply(Optional.of(staging)));
         if (opened.failure().isPresent() || isInUse(opened.get())) {
