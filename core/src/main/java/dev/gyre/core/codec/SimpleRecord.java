@@ -138,9 +138,7 @@ public final class SimpleRecord {
     }
 
     private static Optional<Field> fieldOfMessage(Class<?> type, int depth) {
-        if (type.isRecord()
-                && type.getInterfaces().length == 0
-                && depth < MAX_DEPTH) { // an interface could add a "type"
+        if (type.isRecord() && depth < MAX_DEPTH) { // only a component that is declared as an interface has a "type"
             return ofMessage(type, depth + 1)
                     .map(nested -> new Field(Kind.RECORD, Presence.REQUIRED, null, nested, null));
         }

@@ -48,6 +48,19 @@ final class Node {
         return (Node) Objects.requireNonNull(value(index));
     }
 
+    /**
+     * Reads the first bytes of all keys and values, so that their cache misses overlap before an iteration visits them in turn.
+     *
+     * @return a meaningless number, which the caller must store so that the compiler does not remove the reads
+     */
+    int prefetch() {
+        int sum = 0;
+        for (int at = 0; at < 2 * count; at++) {
+            sum += slots[at] instanceof String text ? text.length() : 0;
+        }
+        return sum;
+    }
+
     void setValue(int index, @Nullable Object value) {
         slots[2 * index + 1] = value;
     }

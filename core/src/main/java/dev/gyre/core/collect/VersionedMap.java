@@ -253,6 +253,9 @@ abstract class VersionedMap<K, V extends @Nullable Object> extends AbstractMap<K
         private @Nullable Object nextKey;
         private @Nullable Object lastKey;
 
+        @SuppressWarnings("UnusedVariable") // see Node.prefetch
+        private int prefetched;
+
         Cursor(Tree.@Nullable Position first, boolean isAscending, Predicate<Object> range) {
             this.isAscending = isAscending;
             this.range = range;
@@ -294,6 +297,7 @@ abstract class VersionedMap<K, V extends @Nullable Object> extends AbstractMap<K
                 nextKey = node.key(index);
             } else {
                 moveTo(tree().seek(lastKey, false, isAscending));
+                prefetched = leaf == null ? 0 : leaf.prefetch();
             }
             return entry;
         }

@@ -28,6 +28,10 @@ class SimpleRecordTest {
 
         record Nested(Request client, Pair pair, int n) implements Msg {}
 
+        record Holding(Checked known, long n) implements Msg {}
+
+        record HoldingAny(Msg any) implements Msg {}
+
         record Chain(@Nullable Link first) implements Msg {}
 
         record Checked(long n) implements Msg {
@@ -202,6 +206,21 @@ class SimpleRecordTest {
             }
         }
         assertThat(SimpleRecord.ofMessage(Msg.Chain.class)).isEmpty();
+    }
+
+    @Test
+    void recordOfASealedInterfaceIsSimpleWhereItIsDeclaredAsItself() throws Exception {
+        var holding = new Msg.Holding(new Msg.Checked(1), 2);
+        var json = TrustedJson.writeIfSimple(TYPES.of(holding), holding);
+
+        assertThat(json)
+                .asString()
+                .isEqualTo("{\"type\":\"holding\","
+                        + Json.MAPPER.writeValueAsString(holding).substring(1));
+        var simple = SimpleRecord.ofMessage(Msg.Holding.class).orElseThrow();
+        assertThat(SimpleRecordReader.read(simple, json, 0, json.length))
+                .isEqualTo(Json.MAPPER.readValue(json, Msg.Holding.class));
+        assertThat(SimpleRecord.ofMessage(Msg.HoldingAny.class)).isEmpty();
     }
 
     @Test
