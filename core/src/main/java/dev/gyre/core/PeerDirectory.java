@@ -44,6 +44,16 @@ public interface PeerDirectory {
      */
     default void recommendNode(String node) {}
 
+    /**
+     * Returns whether this node has an open connection to another. The other's process is then running and reachable, although its
+     * service may be busy. Only a real network has connections, so the default implementation returns false.
+     *
+     * @since 0.4.0
+     */
+    default boolean isConnected(String node) {
+        return false;
+    }
+
     /** Returns whether a group lists this node. Until a group has published its members, every node is a member. */
     default boolean isMember(String node) {
         return true;

@@ -6,6 +6,7 @@ import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.health.TrainingFailure;
 import dev.gyre.core.host.NetworkHost;
 import dev.gyre.raft.RaftGroups;
+import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.ControlSettings;
@@ -26,6 +27,13 @@ import org.slf4j.LoggerFactory;
 
 /** A job together with the settings with which one node of a cluster runs it. */
 final class ClusterLaunch {
+    /**
+     * The default timing on a real network. Records and Raft's messages share the node's thread, which a function, the collector
+     * or a busy machine can hold up for longer than a lone group's timeout. A change of leader aborts the snapshot in progress.
+     */
+    private static final Timing NETWORK_TIMING =
+            Timing.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofMillis(100));
+
     private final Job job;
     private final JobSettings.Fields settings;
     private final JobOverrides overrides;
@@ -80,7 +88,7 @@ final class ClusterLaunch {
                 isTraining() ? TrainingPlan.of(job.plan()) : job.plan(),
                 job.types(),
                 control(),
-                settings.timing,
+                timingAt(node),
                 true,
                 settings.voters,
                 stores(groupSuffix),
@@ -102,6 +110,11 @@ final class ClusterLaunch {
                 .toList();
         membership.manage(jobNode, ownGroups, settings.voters);
         return jobNode;
+    }
+
+    private Timing timingAt(NodeContext<?, ?> node) {
+        boolean isOnNetwork = node.peers().addressOf(node.nodeId()).isPresent();
+        return isOnNetwork && settings.timing.equals(Timing.defaults()) ? NETWORK_TIMING : settings.timing;
     }
 
     private void report(JobNodeSettings node, JobFlags flags) {

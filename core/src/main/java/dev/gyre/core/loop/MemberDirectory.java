@@ -66,6 +66,11 @@ final class MemberDirectory implements PeerDirectory, Arrivals {
     }
 
     @Override
+    public boolean isConnected(String node) {
+        return port.peers().isConnected(node);
+    }
+
+    @Override
     public boolean isMember(String node) {
         return membersByGroup.isEmpty() || listings.containsKey(node);
     }

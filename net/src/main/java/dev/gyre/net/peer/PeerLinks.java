@@ -154,6 +154,12 @@ public final class PeerLinks implements PeerDirectory {
         return members;
     }
 
+    @Override
+    public boolean isConnected(String node) {
+        var link = listed.get(node);
+        return link != null && link.isConnected();
+    }
+
     /** Returns whether {@link #memberAddresses} may have changed since the last call of this method. */
     public boolean pollMemberChange() {
         boolean isChanged = mayMembersHaveChanged;

@@ -7,6 +7,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -178,6 +179,15 @@ public final class Coordinator {
             pool.announce(worker, announcement);
         }
         return react(new ArrayList<>(), true, nowNanos);
+    }
+
+    /**
+     * Makes this coordinator wait longer for the heartbeats of a worker to whose node it has an open connection.
+     *
+     * @since 0.4.0
+     */
+    public void watchConnections(IntPredicate isConnected) {
+        reports.isConnected = isConnected;
     }
 
     /**

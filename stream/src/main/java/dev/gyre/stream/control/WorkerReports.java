@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 
 /** The reports that a coordinator has received since it became the leader. All of them can be requested again. */
 final class WorkerReports {
@@ -18,6 +19,12 @@ final class WorkerReports {
      */
     private static final int MAX_TIMEOUTS = 4;
 
+    /**
+     * For how long an open connection excuses missing heartbeats. A new JVM on a busy machine can take seconds for its first
+     * records, and a restart would only repeat that. A process that has ended has no connection.
+     */
+    private static final Duration MAX_SILENCE_WHILE_CONNECTED = Duration.ofSeconds(15);
+
     private final ControlState state;
 
     /** The time of each worker's last heartbeat. */
@@ -25,6 +32,9 @@ final class WorkerReports {
 
     /** The time at which each worker's node last sent anything over its link to this node. */
     private final SortedMap<Integer, Long> trafficNanos = new TreeMap<>();
+
+    /** Tells whether this node has an open connection to a worker's. */
+    IntPredicate isConnected = worker -> false;
 
     /** The incarnations that have sent a heartbeat but are not registered yet, by worker. */
     final SortedMap<Integer, Long> newIncarnations = new TreeMap<>();
@@ -130,6 +140,7 @@ final class WorkerReports {
         boolean hasTraffic = nowNanos - trafficNanos.getOrDefault(worker, heartbeatNanos) <= timeoutNanos;
         long silenceNanos = nowNanos - heartbeatNanos;
         return silenceNanos > timeoutNanos
+                && (silenceNanos > MAX_SILENCE_WHILE_CONNECTED.toNanos() || !isConnected.test(worker))
                 && (silenceNanos > MAX_TIMEOUTS * timeoutNanos || !(hasTraffic || isStarting(worker)));
     }
 

@@ -92,6 +92,18 @@ class LeavingWorkerTest extends Coordinating {
     }
 
     @Test
+    void workerWhoseNodeIsConnectedIsAwaitedForFifteenSeconds() {
+        run();
+        coordinator.watchConnections(worker -> true);
+
+        waitSeconds(14, 2);
+        assertThat(proposed).isEmpty();
+
+        waitSeconds(3, 2);
+        assertThat(proposed).startsWith(new ControlEntry.WorkerLost(1, 1));
+    }
+
+    @Test
     void trafficDoesNotKeepAWorkerWithoutHeartbeatsAliveForGood() {
         run();
 
