@@ -10,7 +10,6 @@ import dev.gyre.stream.operator.Operator;
 import dev.gyre.stream.rows.DatabaseImage;
 import dev.gyre.stream.rows.Outlines;
 import dev.gyre.stream.snapshot.Section;
-import dev.gyre.stream.snapshot.SectionRef;
 import dev.gyre.stream.snapshot.SnapshotPartWriter;
 import dev.gyre.stream.snapshot.SnapshotStore;
 import dev.gyre.stream.stage.OperatorChain;
@@ -125,14 +124,18 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
 
     /** Writes the positions of a source's partitions. */
     public void addPositions(String source, Map<String, Object> positions) {
-        write(new Section(source, Section.NO_GROUP), positions);
+        unkeyed.addPositions(new Section(source, Section.NO_GROUP), encode(positions));
     }
 
     private void write(Section section, Object value) {
+        unkeyed.add(section, encode(value));
+    }
+
+    private byte[] encode(Object value) {
         var bytes = new BytesOut();
         values.restart(bytes);
         values.write(value);
-        unkeyed.add(section, bytes.toBytes());
+        return bytes.toBytes();
     }
 
     /** Adds a stage that the barrier has just passed. */
@@ -332,14 +335,20 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
             writeDescription();
             write(RestoredState.WATERMARKS, watermarks);
             var keyGroups = writer.sections();
-            var others = unkeyed.writeTo(writer, false);
+            var others = unkeyed.writeTo(writer, false, this::mayHaveBase);
             var bytes = writer.finish();
-            var older = index.partWritten(snapshot, object, writer.sections());
+            index.partWritten(snapshot, object, writer.sections());
+            var older = writer.olderObjects();
             index.finished(snapshot, new WrittenPart(object, writer.size(), older, keyGroups, others));
             output.partWritten(snapshot, older, bytes);
             return true;
         }
         return false;
+    }
+
+    /** Returns whether an object of the previous part is certain to outlast this snapshot. */
+    private boolean mayHaveBase(String older) {
+        return index.isLastCommitted(snapshot - 1) && !output.isDamaged(older);
     }
 
     private boolean isIntact(WrittenPart part) {
@@ -367,14 +376,9 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
         }
         var part = new SnapshotPartWriter(object);
         IncrementalSnapshotIndex.chains(before.keyGroups()).forEach(part::refer);
-        var others = unkeyed.writeTo(part, true);
+        var others = unkeyed.writeTo(part, true, this::mayHaveBase);
         var bytes = part.finish();
-        var older = part.sections().stream()
-                .map(SectionRef::object)
-                .filter(name -> !name.equals(object))
-                .distinct()
-                .sorted()
-                .toList();
+        var older = part.olderObjects();
         upload.ifPresent(DatabaseFiles.Upload::keepFiles);
         index.finished(snapshot, new WrittenPart(object, part.size(), older, before.keyGroups(), others));
         output.partWritten(snapshot, older, bytes);

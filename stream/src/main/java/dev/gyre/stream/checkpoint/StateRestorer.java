@@ -5,6 +5,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.async.Promises;
+import dev.gyre.stream.codec.BytesIn;
 import dev.gyre.stream.codec.CodecException;
 import dev.gyre.stream.codec.Types;
 import dev.gyre.stream.control.Decision;
@@ -279,7 +280,9 @@ public final class StateRestorer {
     /** Reads the sections of a chain one after the other, because they have to be added in order. */
     private Promise<Boolean> read(SnapshotPart part, List<SectionRef> chain, boolean isMine) {
         var ref = chain.getFirst();
-        return part.read(ref).then(outcome -> {
+        boolean hasDelta = ref.section().group() == Section.NO_GROUP && chain.size() > 1;
+        var content = hasDelta ? readWithDelta(part, ref, chain.getLast()) : part.read(ref);
+        return content.then(outcome -> {
             if (!(outcome instanceof Outcome.Ok<byte[]>(var bytes))) {
                 return Promise.of(outcome.map(never -> true));
             }
@@ -294,9 +297,19 @@ public final class StateRestorer {
                         e));
                 return Promise.of(new Outcome.Failed<>(new RpcError(SnapshotStore.DAMAGED, e.toString())));
             }
-            return chain.size() == 1
+            return chain.size() == 1 || hasDelta
                     ? Promise.of(new Outcome.Ok<>(true))
                     : read(part, chain.subList(1, chain.size()), isMine);
+        });
+    }
+
+    private static Promise<byte[]> readWithDelta(SnapshotPart part, SectionRef base, SectionRef delta) {
+        return Promises.after(Promises.all(List.of(part.read(base), part.read(delta))), both -> {
+            try {
+                return Promises.ok(new DeltaBase(both.getFirst()).apply(new BytesIn(both.getLast(), delta.object())));
+            } catch (CodecException e) {
+                return Promise.of(new Outcome.Failed<>(new RpcError(SnapshotStore.DAMAGED, e.toString())));
+            }
         });
     }
 }

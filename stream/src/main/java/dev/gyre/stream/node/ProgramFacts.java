@@ -4,8 +4,6 @@ import dev.gyre.stream.checkpoint.LocationFact;
 import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.graph.Plan;
 import dev.gyre.stream.graph.Vertex;
-import dev.gyre.stream.manifest.Declaration;
-import dev.gyre.stream.manifest.Manifest;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -15,10 +13,10 @@ final class ProgramFacts {
     private static final String VERSION = "the version";
 
     /**
-     * The last stored format with which keyed state or the frames between workers have changed. Nodes of earlier releases count
+     * The last stored format with which snapshots or the frames between workers have changed. Nodes of earlier releases count
      * as having another program, and so are never sent what they cannot read during a rolling upgrade.
      */
-    private static final int KEYED_STATE_FORMAT = 18;
+    private static final int STORED_FORMAT = 18;
 
     private ProgramFacts() {}
 
@@ -36,17 +34,8 @@ final class ProgramFacts {
         version.ifPresent(label -> facts.put(VERSION, label));
         plan.vertices().forEach(vertex -> facts.put("operator " + (vertex.id() + 1), describe(vertex)));
         facts.putAll(plan.manifest().facts());
-        if (hasState(plan)
-                || plan.vertices().stream().anyMatch(vertex -> vertex.part() instanceof Vertex.Part.Exchanges)) {
-            facts.put("the stored format of keyed state", Integer.toString(KEYED_STATE_FORMAT));
-        }
+        facts.put("the stored format", Integer.toString(STORED_FORMAT));
         return LocationFact.describe(plan.groups(), snapshots, facts);
-    }
-
-    private static boolean hasState(Plan plan) {
-        return plan.manifest().operators().values().stream()
-                .map(Manifest.Operator::kind)
-                .anyMatch(kind -> !kind.equals(Declaration.SOURCE.kind()) && !kind.equals(Declaration.SINK.kind()));
     }
 
     private static String describe(Vertex vertex) {

@@ -185,6 +185,20 @@ public final class SnapshotPartWriter {
     }
 
     /**
+     * Returns the other objects that the index refers to so far, in ascending order.
+     *
+     * @since 0.4.0
+     */
+    public List<String> olderObjects() {
+        return sections.stream()
+                .map(SectionRef::object)
+                .filter(name -> !name.equals(object))
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /**
      * Finishes the object by appending its index and footer.
      *
      * @return the remaining bytes in order, without the slices that {@link #takeFull} has returned
