@@ -57,6 +57,8 @@ public enum OperatorProblem implements ProblemCode {
     REFUSED_RECORDS_DIVERTED,
     /** A source or a sink waits for its bucket. */
     BUCKET_UNAVAILABLE,
+    /** A file sink finishes files early, because its records alternate between more folders than it keeps open. */
+    TOO_MANY_OUTPUT_FOLDERS,
     /** A sink's writer threw an exception when it was asked for its status. */
     SINK_STATUS_FAILED,
     /** A sink has not yet committed its last output before a suspension. */

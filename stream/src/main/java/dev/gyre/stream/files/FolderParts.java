@@ -2,30 +2,34 @@ package dev.gyre.stream.files;
 
 import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.PendingOutput;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.io.FileSink;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files of one writer of a {@link FileSink} in a folder, to which it appends directly.
+ * The files of one writer of a {@link FileSink} or a {@link TransactionalSink} in a folder, to which it appends directly.
  *
  * <p>All unpublished files are hidden in the sink's folder itself, whatever their final sub-folder. The first snapshot
- * that covers a file gives it its {@linkplain PartFileNames names}. The committable lists every unpublished file, and
- * for an open one the length that is durable. A finished file is published with the first committed snapshot that lists
- * it as finished.
+ * that covers a file gives it its {@linkplain PartFileNames names}. The committable lists every unpublished file with
+ * the length that is durable. A finished file is published with the first committed snapshot that lists it as finished.
+ *
+ * <p>A snapshot that may be the writer's last lists no lengths, so its files need no {@linkplain PartPublisher marks}, and a job
+ * that has stopped leaves nothing hidden. Their loss is noticed only by this writer, when it comes to publish them.
  *
  * <p>No writer continues the file of another. After a recovery or a rescale, the {@link PartPublisher} publishes the
  * bytes that the snapshot covers, so neither the old writer nor a changed format can affect a file. A file that was left
@@ -35,10 +39,19 @@ import org.jspecify.annotations.Nullable;
 public final class FolderParts implements PartStore {
     private static final long NOT_LISTED = Long.MAX_VALUE;
 
+    /** The most file descriptors of a writer. It keeps a job with many workers within the usual limit of a process. */
+    private static final int MAX_CHANNELS = 64;
+
     private final SinkFileSystem disk;
     private final Path folder;
     private final PartFileNames names;
-    private final String suffix;
+    private final String sink;
+
+    /** The end of the final names, or empty if they have no number either, and a snapshot has only one file. */
+    private final Optional<String> suffix;
+
+    /** False on another engine and behind a wrapper, where a writer cannot tell which snapshots may be restored. */
+    private final boolean noticesLosses;
 
     /**
      * The part of a hidden name that differs between jobs. It is the cluster's id, or is derived from the folder and the
@@ -53,17 +66,36 @@ public final class FolderParts implements PartStore {
     /** The files that are open, or have been finished since the last snapshot, oldest first. */
     private final List<HiddenFile> parts = new ArrayList<>();
 
-    /** The other unpublished files, each with the first snapshot that lists it as finished. */
-    private final LinkedHashMap<PreparedPart, Long> finished = new LinkedHashMap<>();
+    /** The other files that are unpublished or have a mark. */
+    private final List<Finished> finished = new ArrayList<>();
+
+    /** The descriptors of open files, from the one that was used least recently. */
+    private final LinkedHashMap<HiddenFile, FileChannel> channels = new LinkedHashMap<>();
 
     private int openFiles;
     private long createdFiles;
     private boolean hasCommitted;
+    private boolean isCompleting;
+
+    private static final class Finished {
+        final PreparedPart part;
+
+        /** The first snapshot that has listed it as finished. */
+        long firstListed = NOT_LISTED;
+
+        /** The last snapshot that has listed it with its length. */
+        long lastMeasured = -1;
+
+        boolean isPublished;
+
+        Finished(PreparedPart part) {
+            this.part = part;
+        }
+    }
 
     /** A file that this writer has created. */
     private final class HiddenFile implements Part {
         final String subfolder;
-        final FileChannel channel;
         String name;
 
         /** The final path, or null until a snapshot covers the file. */
@@ -76,19 +108,39 @@ public final class FolderParts implements PartStore {
         HiddenFile(String subfolder, String name) throws IOException {
             this.subfolder = subfolder;
             this.name = name;
-            this.channel = disk.create(folder.resolve(name));
+            use(disk.create(folder.resolve(name)));
+        }
+
+        private FileChannel channel() throws IOException {
+            var channel = channels.remove(this);
+            return use(channel == null ? disk.reopen(folder.resolve(name)) : channel);
+        }
+
+        private FileChannel use(FileChannel channel) throws IOException {
+            channels.put(this, channel);
+            if (channels.size() > MAX_CHANNELS) {
+                channels.pollFirstEntry().getValue().close();
+            }
+            return channel;
+        }
+
+        void closeChannel() throws IOException {
+            var channel = channels.remove(this);
+            if (channel != null) {
+                channel.close();
+            }
         }
 
         @Override
         public void append(byte[] bytes, int offset, int count) throws IOException {
-            disk.write(channel, ByteBuffer.wrap(bytes, offset, count));
+            disk.write(channel(), ByteBuffer.wrap(bytes, offset, count));
             length += count;
         }
 
         /** Makes the content durable, and returns its length. */
         long sync() throws IOException {
             if (syncedLength < length) {
-                disk.force(channel);
+                disk.force(channel());
                 syncedLength = length;
             }
             return length;
@@ -97,17 +149,20 @@ public final class FolderParts implements PartStore {
         @Override
         public void finish() throws IOException {
             sync();
-            channel.close();
+            closeChannel();
             isFinished = true;
             openFiles--;
         }
     }
 
-    public FolderParts(OutputFolder output, String suffix, Sink.Context context, SinkEnvironment environment) {
+    public FolderParts(
+            OutputFolder output, Optional<String> suffix, Sink.Context context, SinkEnvironment environment) {
         this.disk = output.disk();
         this.folder = output.path();
         this.names = output.names();
+        this.sink = environment.name();
         this.suffix = suffix;
+        this.noticesLosses = environment.clusterId().isPresent();
         this.owner = environment
                 .clusterId()
                 .orElseGet(() -> HexFormat.of()
@@ -118,14 +173,19 @@ public final class FolderParts implements PartStore {
         var restored = new ArrayList<PreparedPart>();
         context.prepared().forEach(committable -> restored.addAll(PreparedPart.parse(committable, folder, names)));
         if (!environment.isFromSavepoint()) {
-            publisher.requireOpenFiles(environment.name(), restored);
+            publisher.requireFiles(sink, restored);
         }
         publisher.deleteLeftovers(false);
         for (var part : restored) {
             var name = names.pending(generation, worker, 0, finished.size(), owner);
-            publisher.fetch(part, name).ifPresent(copy -> finished.put(copy, NOT_LISTED));
+            publisher.fetch(part, name).ifPresent(copy -> finished.add(new Finished(copy)));
         }
-        publisher.publish(restored);
+        publishForeign(restored);
+    }
+
+    private void publishForeign(List<PreparedPart> listed) {
+        publisher.publish(listed);
+        listed.stream().filter(part -> part.length() == PreparedPart.WHOLE).forEach(publisher::unmark);
     }
 
     @Override
@@ -133,12 +193,20 @@ public final class FolderParts implements PartStore {
         var part = new HiddenFile(subfolder, names.writing(generation, worker, createdFiles++));
         parts.add(part);
         openFiles++;
+        isCompleting = false;
         return part;
     }
 
     @Override
+    public void completeOutput() {
+        isCompleting = true;
+    }
+
+    @Override
     public PendingOutput pendingOutput() {
-        return !finished.isEmpty() || parts.size() > openFiles ? PendingOutput.SOME : PendingOutput.NONE;
+        return finished.stream().anyMatch(file -> !file.isPublished) || parts.size() > openFiles
+                ? PendingOutput.SOME
+                : PendingOutput.NONE;
     }
 
     @Override
@@ -146,11 +214,18 @@ public final class FolderParts implements PartStore {
         nameNewParts(snapshot);
         parts.stream()
                 .filter(part -> part.isFinished)
-                .forEach(part -> finished.put(prepared(part, PreparedPart.WHOLE), NOT_LISTED));
+                .forEach(part -> finished.add(new Finished(prepared(part, part.length))));
         parts.removeIf(part -> part.isFinished);
-        finished.replaceAll((part, first) -> Math.min(first, snapshot));
         var committable = new ArrayList<Object>();
-        finished.keySet().forEach(part -> committable.add(part.stored()));
+        for (var file : finished) {
+            file.firstListed = Math.min(file.firstListed, snapshot);
+            if (isCompleting || !noticesLosses) { // also if it is published, so that another writer deletes its mark
+                committable.add(file.part.whole().stored());
+            } else if (!file.isPublished) {
+                file.lastMeasured = snapshot;
+                committable.add(file.part.stored());
+            }
+        }
         for (var part : parts) {
             committable.add(prepared(part, part.sync()).stored());
         }
@@ -166,10 +241,8 @@ public final class FolderParts implements PartStore {
                 // Names may be taken by this worker before a rescale removed it, or by the job behind a savepoint.
                 do {
                     name = names.pending(generation, worker, snapshot, number, owner);
-                    target = (part.subfolder.isEmpty() ? "" : part.subfolder + "/")
-                            + names.part(snapshot, worker, number++)
-                            + suffix;
-                } while (Files.exists(folder.resolve(name)) || Files.exists(folder.resolve(target)));
+                    target = targetOf(part, snapshot, number++);
+                } while (Files.exists(folder.resolve(name)) || isTaken(folder.resolve(target)));
                 disk.move(folder.resolve(part.name), folder.resolve(name));
                 part.name = name;
                 part.target = target;
@@ -180,19 +253,51 @@ public final class FolderParts implements PartStore {
         }
     }
 
+    private String targetOf(HiddenFile part, long snapshot, int number) {
+        return (part.subfolder.isEmpty() ? "" : part.subfolder + "/")
+                + suffix.map(end -> names.part(snapshot, worker, number) + end)
+                        .orElseGet(() -> names.part(snapshot, worker));
+    }
+
+    /**
+     * Returns whether a final name is taken, and fails permanently if there is no other. A retry might find the name of the
+     * next snapshot free, and mix the output of two runs.
+     */
+    private boolean isTaken(Path target) {
+        boolean exists = Files.exists(target);
+        if (exists && suffix.isEmpty()) {
+            var taken = new FileAlreadyExistsException(target.toString());
+            taken.initCause(new PermanentFailure(
+                    names.prefix(),
+                    "is the prefix of files that another run has written to " + folder
+                            + "; move the visible files away, or use another folder"));
+            throw SinkFileSystem.failure(target, "created", taken);
+        }
+        return exists;
+    }
+
     private PreparedPart prepared(HiddenFile part, long length) {
         return new PreparedPart(folder, part.name, Objects.requireNonNull(part.target), length);
     }
 
     @Override
     public void committed(long snapshot) {
-        var due = finished.entrySet().stream()
-                .filter(entry -> entry.getValue() <= snapshot)
-                .map(Map.Entry::getKey)
+        var due = finished.stream()
+                .filter(file -> !file.isPublished && file.firstListed <= snapshot)
                 .toList();
         publisher.deleteReplaced();
-        publisher.publish(due);
-        due.forEach(finished::remove);
+        if (noticesLosses) {
+            publisher.requireFiles(sink, due.stream().map(file -> file.part).toList());
+        }
+        publisher.mark(due.stream()
+                .filter(file -> file.lastMeasured >= snapshot)
+                .map(file -> file.part)
+                .toList());
+        publisher.publish(due.stream().map(file -> file.part.whole()).toList());
+        due.forEach(file -> file.isPublished = true);
+        Predicate<Finished> isSettled = file -> file.isPublished && file.lastMeasured < snapshot;
+        finished.stream().filter(isSettled).forEach(file -> publisher.unmark(file.part));
+        finished.removeIf(isSettled);
         if (!hasCommitted) {
             hasCommitted = true;
             publisher.deleteLeftovers(true);
@@ -201,7 +306,7 @@ public final class FolderParts implements PartStore {
 
     @Override
     public void commit(Object preparedElsewhere) {
-        publisher.publish(PreparedPart.parse(preparedElsewhere, folder, names));
+        publishForeign(PreparedPart.parse(preparedElsewhere, folder, names));
     }
 
     @Override
@@ -209,7 +314,7 @@ public final class FolderParts implements PartStore {
         StorageException first = null;
         for (var part : parts) {
             try {
-                part.channel.close();
+                part.closeChannel();
                 if (part.target == null) {
                     disk.delete(folder.resolve(part.name));
                 }

@@ -1,7 +1,7 @@
 package dev.gyre.stream.files;
 
 import dev.gyre.stream.io.Compression;
-import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Optional;
@@ -15,7 +15,10 @@ final class OpenPart {
     private final PartStore.Part file;
     private final Optional<Compression> compression;
 
-    /** The stream of the bytes since the last flush, or null if there are none. */
+    /** Grows with use, since a writer may have thousands of files that get few bytes each. */
+    private ByteArrayOutputStream buffer = new ByteArrayOutputStream(0);
+
+    /** The stream of the bytes that have left the buffer since the last flush, or null if there are none. */
     private @Nullable OutputStream unflushed;
 
     private boolean isDiscarded;
@@ -27,13 +30,20 @@ final class OpenPart {
     }
 
     void append(byte[] bytes) throws IOException {
+        buffer.writeBytes(bytes);
+        plainBytes += bytes.length;
+        if (buffer.size() >= BUFFER_BYTES) {
+            drain();
+        }
+    }
+
+    private void drain() throws IOException {
         if (unflushed == null) {
             var stream = new PartStream();
-            unflushed = new BufferedOutputStream(
-                    compression.isPresent() ? compression.get().compress(stream) : stream, BUFFER_BYTES);
+            unflushed = compression.isPresent() ? compression.get().compress(stream) : stream;
         }
-        unflushed.write(bytes);
-        plainBytes += bytes.length;
+        buffer.writeTo(unflushed);
+        buffer.reset();
     }
 
     /** Returns the number of bytes appended, before compression. */
@@ -41,8 +51,12 @@ final class OpenPart {
         return plainBytes;
     }
 
-    /** Passes all bytes on to the file, which is then complete as it is. */
+    /** Passes all bytes on to the file, which is then complete as it is, and releases the buffer and the compressor. */
     void flush() throws IOException {
+        if (buffer.size() > 0) {
+            drain();
+        }
+        buffer = new ByteArrayOutputStream(0);
         var stream = unflushed;
         if (stream != null) {
             unflushed = null;
@@ -58,6 +72,7 @@ final class OpenPart {
     /** Discards the bytes that are still buffered, and releases the native memory of a compressor. */
     void discard() throws IOException {
         isDiscarded = true;
+        buffer.reset();
         flush();
     }
 

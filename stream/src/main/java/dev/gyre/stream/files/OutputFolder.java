@@ -1,5 +1,6 @@
 package dev.gyre.stream.files;
 
+import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
 import java.io.IOException;
@@ -51,6 +52,11 @@ public record OutputFolder(Path path, PartFileNames names, SinkFileSystem disk) 
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns the failure for a write to a file in this folder. */
+    public StorageException writeFailure(IOException cause) {
+        return SinkFileSystem.failure(path, "written to", cause);
     }
 
     public Optional<String> place() {

@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
  *
  * <table>
  *   <caption>The successive names of a file with the prefix "part"</caption>
- *   <tr><td>in progress</td><td>.part-&lt;generation&gt;-&lt;worker&gt;.writing</td></tr>
- *   <tr><td>prepared</td><td>.part-&lt;generation&gt;-&lt;worker&gt;-&lt;snapshot&gt;.prepared</td></tr>
+ *   <tr><td>in progress</td><td>.part-&lt;generation&gt;-&lt;worker&gt;-&lt;number&gt;.writing</td></tr>
+ *   <tr><td>prepared</td><td>.part-&lt;generation&gt;-&lt;worker&gt;-&lt;snapshot&gt;-&lt;number&gt;-&lt;owner&gt;.pending</td></tr>
  *   <tr><td>committed</td><td>part-&lt;snapshot, 12 digits&gt;-&lt;worker, 5 digits&gt;</td></tr>
  * </table>
  *
- * <p>A {@link FileSink} may start several files between two snapshots, so each of its names ends with a further number.
- * Its prepared files may last long, so they also name their owner, and have the extension {@code .pending}. Its committed
- * files may have a suffix.
+ * <p>A {@link FileSink} may start several files between two snapshots, so its committed files have a further number, and may
+ * have a suffix. Before format 18, the other sink named its prepared files
+ * .part-&lt;generation&gt;-&lt;worker&gt;-&lt;snapshot&gt;.prepared. These have no owner, so they are published but never deleted.
  */
 public final class PartFileNames {
     private final String prefix;
@@ -44,10 +44,6 @@ public final class PartFileNames {
         return prefix;
     }
 
-    String writing(long generation, int worker) {
-        return "." + prefix + "-" + generation + "-" + worker + ".writing";
-    }
-
     String writing(long generation, int worker, long number) {
         return "." + prefix + "-" + generation + "-" + worker + "-" + number + ".writing";
     }
@@ -57,12 +53,12 @@ public final class PartFileNames {
                 + ".pending";
     }
 
-    /** Returns whether {@code name} is a prepared file of a {@link FileSink}, or a step of its publication. */
+    /** Returns whether {@code name} is a prepared file, or a step of its publication. */
     boolean isPending(String name) {
         return pending.matcher(name).matches();
     }
 
-    /** Returns whether {@code name} is a prepared file of a {@link FileSink} that {@code cluster} cannot have written. */
+    /** Returns whether {@code name} is a prepared file that {@code cluster} cannot have written. */
     boolean isPendingOfAnother(String name, Optional<String> cluster) {
         return isPending(name)
                 && cluster.filter(id -> !name.contains("-" + id + ".")).isPresent();
@@ -76,8 +72,8 @@ public final class PartFileNames {
         return String.format(Locale.ROOT, "%s-%012d-%05d-%05d", prefix, snapshot, worker, number);
     }
 
-    String prepared(long generation, int worker, long snapshot) {
-        return "." + prefix + "-" + generation + "-" + worker + "-" + snapshot + ".prepared";
+    String part(long snapshot, int worker) {
+        return String.format(Locale.ROOT, "%s-%012d-%05d", prefix, snapshot, worker);
     }
 
     /** Returns the name of the file with which a cluster's node shows the others that it uses this folder. */
@@ -95,14 +91,12 @@ public final class PartFileNames {
         if (!match.matches()) {
             throw new IllegalArgumentException(preparedName + " is not the name of a prepared file");
         }
-        return String.format(
-                Locale.ROOT, "%s-%012d-%05d", prefix, Long.parseLong(match.group(3)), Long.parseLong(match.group(2)));
+        return part(Long.parseLong(match.group(3)), Integer.parseInt(match.group(2)));
     }
 
     /** Returns whether {@code name} is an uncommitted file of a generation before {@code generation}. */
     boolean isLeftover(String name, long generation, boolean isPreparedToo) {
         return isOlder(writing.matcher(name), generation)
-                || (isPreparedToo && isOlder(prepared.matcher(name), generation))
                 || (isPreparedToo && isOlder(pending.matcher(name), generation));
     }
 

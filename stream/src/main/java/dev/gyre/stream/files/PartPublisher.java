@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The second phase of the commit of both exactly-once file sinks, which gives prepared files their final names. It is
- * idempotent, even if a consumer has removed the result: a prepared file that is missing has been published.
+ * The second phase of the commit of a {@link FolderParts}, which gives prepared files their final names. It is
+ * idempotent, even if a consumer has removed the result.
  *
- * <p>A file that was still open at the snapshot may have more bytes than the snapshot covers, and its writer may still
+ * <p>A restored file may have been open at the snapshot. It may then have more bytes than the snapshot covers, and its writer may still
  * be appending on an unreachable node. It is therefore not truncated, but replaced by a copy:
  * <ol>
  *   <li>The covered bytes are copied to {@code <name>.<generation>.copy}.
@@ -28,14 +28,18 @@ import org.slf4j.LoggerFactory;
  *   <li>That copy is renamed to the final name, by whichever generation gets there first.
  * </ol>
  *
- * <p>The renamed original is kept until a later snapshot is committed. As long as a snapshot with an open file can be restored,
- * the folder therefore has a trace of that file, and a folder without one has lost it.
+ * <p>The renamed original is kept until a later snapshot is committed. A writer that publishes a file of its own leaves an empty
+ * <em>mark</em> for as long, {@code <name>.published.replaced}. While the last snapshot lists a file with its length, the
+ * folder therefore has a trace of that file, and a folder without one has lost it.
  */
 final class PartPublisher {
     private static final Logger log = LoggerFactory.getLogger(PartPublisher.class);
 
     private static final String COPY = ".copy";
     private static final String REPLACED = ".replaced";
+
+    /** Sorts after the name of a replaced original, which takes precedence. */
+    private static final String MARK = ".published" + REPLACED;
 
     private final SinkFileSystem disk;
     private final Path folder;
@@ -55,12 +59,12 @@ final class PartPublisher {
     }
 
     /**
-     * Checks that the files which were open at the restored snapshot still exist.
+     * Checks that the files which are listed with a length exist, or have been published.
      *
      * @throws PermanentFailure if one does not, as in an empty volume
      */
-    void requireOpenFiles(String sink, List<PreparedPart> restored) {
-        for (var part : restored) {
+    void requireFiles(String sink, List<PreparedPart> parts) {
+        for (var part : parts) {
             if (part.length() != PreparedPart.WHOLE && !hasTrace(folder, part) && !hasTrace(part.folder(), part)) {
                 throw new PermanentFailure(
                         sink,
@@ -69,8 +73,8 @@ final class PartPublisher {
                                 + (part.folder().equals(folder) ? folder : part.folder() + ", nor in " + folder)
                                 + ". Mount that folder again, or copy its hidden files. If the job has run since this"
                                 + " snapshot, or from an older one, resume the last snapshot of that run. To continue"
-                                + " without the files, give the sink a new name and call flow.dropState(\""
-                                + sink + "\")");
+                                + " without it, create the empty file " + part.name() + MARK
+                                + ", or give the sink a new name and call flow.dropState(\"" + sink + "\")");
             }
         }
     }
@@ -99,6 +103,25 @@ final class PartPublisher {
     void deleteReplaced() {
         replacedOriginals.forEach(file -> SinkFileSystem.change(file, "deleted", () -> disk.delete(file)));
         replacedOriginals.clear();
+    }
+
+    /** Leaves durable marks for files that are about to be published. */
+    void mark(List<PreparedPart> parts) {
+        for (var part : parts) {
+            var mark = folder.resolve(part.name() + MARK);
+            SinkFileSystem.change(mark, "created", () -> disk.append(mark).close());
+        }
+        if (!parts.isEmpty()) {
+            SinkFileSystem.change(folder, "synced to disk", () -> disk.forceFolder(folder));
+        }
+    }
+
+    /** Deletes the mark of a file, if it has one. */
+    void unmark(PreparedPart part) {
+        var mark = folder.resolve(part.name() + MARK);
+        if (Files.exists(mark)) {
+            SinkFileSystem.change(mark, "deleted", () -> disk.delete(mark));
+        }
     }
 
     void publish(List<PreparedPart> parts) {
@@ -253,8 +276,9 @@ final class PartPublisher {
      */
     void deleteLeftovers(boolean isPreparedToo) {
         for (var name : SinkFileSystem.on(folder, "listed", () -> disk.list(folder))) {
-            if (names.isLeftover(name, generation, isPreparedToo && clusterId.isPresent())
-                    && !names.isPendingOfAnother(name, clusterId)) {
+            var file = name.endsWith(MARK) ? name.substring(0, name.length() - MARK.length()) : name;
+            if (names.isLeftover(file, generation, isPreparedToo && clusterId.isPresent())
+                    && !names.isPendingOfAnother(file, clusterId)) {
                 log.debug("Deleting {}, which an earlier generation left uncommitted", folder.resolve(name));
                 SinkFileSystem.change(folder.resolve(name), "deleted", () -> disk.delete(folder.resolve(name)));
             }

@@ -22,6 +22,9 @@ public interface PartStore {
     /** Begins a file in a sub-folder, which is empty for the sink's own folder. */
     Part create(String subfolder) throws IOException;
 
+    /** Notes that the next snapshot may be this writer's last. */
+    default void completeOutput() {}
+
     /** Returns a committable from which all bytes so far can be published, including those of unfinished files. */
     Optional<Object> prepare(long snapshot) throws IOException;
 

@@ -10,17 +10,22 @@ import java.util.List;
  * @param folder the sink's folder when the file was written
  * @param name the hidden name in the sink's folder
  * @param target the final path, relative to the sink's folder
- * @param length the number of bytes that the snapshot covers, or {@link #WHOLE} if nothing is appended to the file
+ * @param length the number of bytes that the snapshot covers, or {@link #WHOLE} for a finished file whose absence means
+ *     that it has been published
  */
 record PreparedPart(Path folder, String name, String target, long length) {
     static final long WHOLE = -1;
+
+    PreparedPart whole() {
+        return new PreparedPart(folder, name, target, WHOLE);
+    }
 
     /** Returns the element of a committable, which consists of types that every job can serialize. */
     List<Object> stored() {
         return List.of(folder.toString(), name, target, length);
     }
 
-    /** Parses a committable of a {@link FolderParts} or of a {@link PartFileWriter}, which implies {@code current}. */
+    /** Parses a committable of a {@link FolderParts}. A plain name is from before format 18, and implies {@code current}. */
     static List<PreparedPart> parse(Object committable, Path current, PartFileNames names) {
         if (!(committable instanceof List<?> elements)) {
             throw foreign(committable, names);

@@ -8,6 +8,8 @@ package dev.gyre.stream.files;
  * @param openFiles the number of files that one writer has open at a time
  */
 public record RollingPolicy(long bytes, long ageNanos, int openFiles) {
-    /** Files that are large enough for batch readers, few enough for a folder, and within the usual descriptor limit. */
-    public static final RollingPolicy DEFAULT = new RollingPolicy(128L << 20, 60_000_000_000L, 64);
+    /** Files that are large enough for batch readers, in the daily folders of a decade. Each is listed in every snapshot. */
+    public static final RollingPolicy DEFAULT = new RollingPolicy(128L << 20, 60_000_000_000L, 4_096);
+
+    static final RollingPolicy FILE_PER_SNAPSHOT = new RollingPolicy(Long.MAX_VALUE, 0, 1);
 }

@@ -1,5 +1,6 @@
 package dev.gyre.stream.files;
 
+import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
@@ -9,6 +10,7 @@ import dev.gyre.stream.io.FileSink;
 import dev.gyre.stream.io.OutputFormat;
 import java.io.IOException;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,6 +22,12 @@ import org.jspecify.annotations.Nullable;
  * ends. Its {@link PartStore} keeps the files open across snapshots, and publishes them.
  */
 public final class RollingWriter<T> implements Sink.Writer<T> {
+    /** The most open files that keep their buffers and compressors from one snapshot to the next. */
+    private static final int MAX_BUFFERED_FILES = 64;
+
+    /** The most bytes that any more files collect together. */
+    private static final int MAX_BUFFERED_BYTES = 8 << 20;
+
     private final PartStore store;
     private final Function<IOException, RuntimeException> explain;
     private final PartLayout<T> layout;
@@ -34,6 +42,14 @@ public final class RollingWriter<T> implements Sink.Writer<T> {
 
     /** The open file of the previous record, which usually takes the next one too. */
     private @Nullable Part current;
+
+    /** The bytes that have been written since all files were flushed. */
+    private long unflushedBytes;
+
+    /** The latest sub-folders whose files were finished to make room for others. */
+    private final LinkedHashSet<String> displaced = new LinkedHashSet<>();
+
+    private boolean hasReturnedToDisplaced;
 
     /** A failed write, which has lost other records than its own, and which {@code onError} must not skip. */
     private @Nullable RuntimeException failure;
@@ -74,6 +90,10 @@ public final class RollingWriter<T> implements Sink.Writer<T> {
             if (part.content.plainBytes() >= policy.bytes()) {
                 roll(part);
             }
+            unflushedBytes += bytes.length;
+            if (unflushedBytes >= MAX_BUFFERED_BYTES && open.size() > MAX_BUFFERED_FILES) {
+                flushFiles();
+            }
         } catch (IOException | RuntimeException e) {
             throw failed(e);
         }
@@ -91,8 +111,9 @@ public final class RollingWriter<T> implements Sink.Writer<T> {
     private Part partIn(String subfolder) throws IOException {
         var part = open.get(subfolder);
         if (part == null) {
+            hasReturnedToDisplaced |= displaced.remove(subfolder);
             if (open.size() >= policy.openFiles()) {
-                roll(open.firstEntry().getValue());
+                displace(open.firstEntry().getValue());
             }
             part = new Part(
                     subfolder, new OpenPart(store.create(subfolder), layout.compression()), environment.nanoTime());
@@ -100,6 +121,21 @@ public final class RollingWriter<T> implements Sink.Writer<T> {
             part.content.append(header);
         }
         return part;
+    }
+
+    private void displace(Part part) throws IOException {
+        roll(part);
+        displaced.add(part.subfolder);
+        if (displaced.size() > RollingPolicy.DEFAULT.openFiles()) {
+            displaced.removeFirst();
+        }
+    }
+
+    private void flushFiles() throws IOException {
+        for (var part : open.values()) {
+            part.content.flush();
+        }
+        unflushedBytes = 0;
     }
 
     private void roll(Part part) throws IOException {
@@ -132,6 +168,10 @@ public final class RollingWriter<T> implements Sink.Writer<T> {
     @Override
     public void completeOutput() {
         requireIntact();
+        store.completeOutput();
+        if (policy.ageNanos() == 0) {
+            return; // the snapshot finishes the files, and more records may come before it
+        }
         try {
             for (var part : List.copyOf(open.values())) {
                 roll(part);
@@ -154,9 +194,7 @@ public final class RollingWriter<T> implements Sink.Writer<T> {
             while (isOldestDue()) {
                 roll(open.firstEntry().getValue());
             }
-            for (var part : open.values()) {
-                part.content.flush();
-            }
+            flushFiles();
             return store.prepare(snapshot);
         } catch (IOException e) {
             throw failed(e);
@@ -195,7 +233,17 @@ public final class RollingWriter<T> implements Sink.Writer<T> {
 
     @Override
     public Optional<SinkFinding> statusFinding() {
-        return store.statusFinding();
+        return store.statusFinding()
+                .or(() -> hasReturnedToDisplaced ? Optional.of(tooManyFolders()) : Optional.empty());
+    }
+
+    private SinkFinding tooManyFolders() {
+        return new SinkFinding(
+                0,
+                OperatorProblem.TOO_MANY_OUTPUT_FOLDERS.problem("writes many small files, because its records alternate"
+                        + " between more than " + policy.openFiles()
+                        + " folders: raise maxOpenFiles, use coarser folders,"
+                        + " or key the stream by its folders"));
     }
 
     @Override

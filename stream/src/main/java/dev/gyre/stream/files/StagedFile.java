@@ -12,8 +12,8 @@ import java.util.List;
  * @param id the beginning of the names of its chunks
  * @param target its final name
  * @param conversion the name of the conversion that its bytes need, or an empty string
- * @param chunks its bytes in order: a {@code Long} for the length of a stored chunk, or a {@code byte[]} for one that may
- *     not be stored. Empty if the file has been published, and the snapshot only records that
+ * @param chunks its bytes in order: a {@code Long} for the length of a stored chunk, a {@link Packs.Range}, or a {@code byte[]} for
+ *     bytes that may not be stored. Empty if the file has been published, and the snapshot only records that
  */
 record StagedFile(
         String url, String writer, long number, String id, String target, String conversion, List<Object> chunks) {

@@ -11,27 +11,32 @@ import dev.gyre.stream.async.CommitThread;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * The files of one writer in a store that cannot append, or in a format that cannot be appended to.
  *
  * <p>The bytes of a file are collected in memory, and stored as hidden <em>chunks</em> in the background. A snapshot names
  * the chunks that are stored and contains the other bytes, so it never waits for the store, and a file stays open across
- * any number of snapshots. When a snapshot with a finished file is committed, the {@link StagedPublisher} joins its chunks.
+ * any number of snapshots. Bytes that snapshots keep repeating are stored in {@link Packs}. When a snapshot with a finished file is committed, the {@link StagedPublisher} joins its chunks.
  *
  * <p>A writer numbers its files in the order in which it finishes them. In a snapshot, the open files have the following
  * numbers, because a recovery publishes them as they are. A snapshot without unpublished files records the last published
  * one, so that a recovery can check that the store still has the writer's mark.
  */
 public final class StagedParts implements PartStore {
-    /** Fewer bytes of a file are repeated in the next snapshot, which is cheaper than a request. */
+    /** The cost of a request, in bytes of snapshots. Fewer bytes of a file get no chunk of their own. */
     private static final int MIN_CHUNK_BYTES = 64 << 10;
 
     /** The most bytes that the open files collect together before the largest share is stored. */
@@ -67,6 +72,11 @@ public final class StagedParts implements PartStore {
     private final ArrayDeque<Publication> publications = new ArrayDeque<>();
     private Optional<StagedFile> lastPublished = Optional.empty();
 
+    /** The bytes of open files that snapshots have contained since the last pack. */
+    private long listedBytes;
+
+    private long createdPacks;
+    private long deletedPacks;
     private long tailBytes;
     private long uploadBytes;
     private long finishedBytes;
@@ -79,7 +89,7 @@ public final class StagedParts implements PartStore {
     /** Whether the files of earlier generations are still to be deleted. */
     private boolean hasLeftovers = true;
 
-    private record Upload(Draft file, int index, int bytes, long task) {}
+    private record Upload(int bytes, long task, Runnable onStored) {}
 
     private record Publication(StagedFile file, long task) {}
 
@@ -99,7 +109,7 @@ public final class StagedParts implements PartStore {
                 .toList();
         this.thread = new CommitThread(sink, new CommitThread.Destination() {});
         this.opening = submit(() -> open(environment.isFresh()));
-        restored.forEach(this::publish);
+        publishForeign(restored);
     }
 
     private void open(boolean isFresh) {
@@ -114,8 +124,35 @@ public final class StagedParts implements PartStore {
         return thread.submit(() -> retries.run(task, thread::pause));
     }
 
-    private void publish(StagedFile file) {
-        publications.add(new Publication(file, submit(() -> publisher.publish(file))));
+    private void upload(String name, byte[] bytes, Runnable onStored) {
+        long task = submit(() -> {
+            if (!thread.isClosed()) { // otherwise no snapshot can name it any more
+                output.store().put(name, bytes);
+            }
+        });
+        uploads.add(new Upload(bytes.length, task, onStored));
+        uploadBytes += bytes.length;
+    }
+
+    /** Publishes all that other writers have left, and deletes their packs. */
+    private void publishForeign(List<StagedFile> files) {
+        var byWriter = files.stream()
+                .collect(Collectors.groupingBy(StagedFile::writer, LinkedHashMap::new, Collectors.toList()));
+        byWriter.forEach((other, own) -> {
+            var packs = new Packs(other, own);
+            for (var file : own) {
+                publish(file, () -> {
+                    publisher.publish(file, packs);
+                    if (file.number() == own.getLast().number()) {
+                        packs.delete(output.stores().apply(file.url()));
+                    }
+                });
+            }
+        });
+    }
+
+    private void publish(StagedFile listed, Runnable task) {
+        publications.add(new Publication(listed, submit(task)));
     }
 
     @Override
@@ -136,6 +173,15 @@ public final class StagedParts implements PartStore {
 
         /** The bytes after the chunks. */
         ByteArrayOutputStream tail = new ByteArrayOutputStream();
+
+        /** The bytes of the tail that are in packs, or on their way there. */
+        int packingBytes;
+
+        /** The bytes of the tail that are in stored packs. */
+        Optional<Packs.Range> packed = Optional.empty();
+
+        /** The first pack that has any bytes of the file. Older snapshots may still refer to it. */
+        long firstPack = Long.MAX_VALUE;
 
         /** The first snapshot that has covered the file. */
         long firstSnapshot = NOT_LISTED;
@@ -167,17 +213,32 @@ public final class StagedParts implements PartStore {
 
         void storeTail() {
             var bytes = tail.toByteArray();
-            var name = StagedFile.chunkName(id, chunks.size());
-            long task = submit(() -> {
-                if (!thread.isClosed()) { // otherwise no snapshot can name the chunk any more
-                    output.store().put(name, bytes);
-                }
-            });
-            uploads.add(new Upload(this, chunks.size(), bytes.length, task));
+            int index = chunks.size();
+            upload(StagedFile.chunkName(id, index), bytes, () -> chunks.set(index, (long) bytes.length));
             chunks.add(bytes);
             tail = new ByteArrayOutputStream();
             tailBytes -= bytes.length;
-            uploadBytes += bytes.length;
+            packingBytes = 0;
+            packed = Optional.empty();
+        }
+
+        int unpackedBytes() {
+            return tail.size() - packingBytes;
+        }
+
+        /** Adds the new bytes to a pack, and returns what is to be run when that is stored. */
+        Runnable addTo(ByteArrayOutputStream pack, long number) {
+            int index = chunks.size();
+            int bytes = tail.size();
+            Packs.append(pack, StagedFile.chunkName(id, index), tail.toByteArray(), packingBytes);
+            packingBytes = bytes;
+            firstPack = Math.min(firstPack, number);
+            return () -> {
+                if (chunks.size() == index) {
+                    long first = packed.map(Packs.Range::first).orElse(number);
+                    packed = Optional.of(new Packs.Range(first, number, bytes));
+                }
+            };
         }
 
         @Override
@@ -189,9 +250,16 @@ public final class StagedParts implements PartStore {
             finishedBytes += FILE_BYTES + tail.size();
         }
 
+        /** Returns the file as a snapshot lists it. */
         StagedFile asFile(long number) {
+            return asFile(number, packed);
+        }
+
+        StagedFile asFile(long number, Optional<Packs.Range> inPacks) {
             var all = new ArrayList<>(chunks);
-            all.add(tail.toByteArray());
+            inPacks.ifPresent(range -> all.add(range.stored()));
+            int from = inPacks.map(Packs.Range::bytes).orElse(0L).intValue();
+            all.add(Arrays.copyOfRange(tail.toByteArray(), from, tail.size()));
             var target = String.format(
                     Locale.ROOT,
                     "%s%s-%012d-%05d-%05d-%s%s",
@@ -211,7 +279,7 @@ public final class StagedParts implements PartStore {
     private void update() {
         while (!uploads.isEmpty() && thread.hasFinished(uploads.element().task())) {
             var upload = uploads.remove();
-            upload.file().chunks.set(upload.index(), (long) upload.bytes());
+            upload.onStored().run();
             uploadBytes -= upload.bytes();
         }
         while (!publications.isEmpty()
@@ -238,9 +306,43 @@ public final class StagedParts implements PartStore {
             file.storeTailIfLarge();
             files.add(file.asFile(++number));
         }
+        packIfWorthwhile();
         return files.isEmpty()
                 ? Optional.empty()
                 : Optional.of(files.stream().map(StagedFile::stored).toList());
+    }
+
+    /** Stores a pack when snapshots have spent as much on its bytes as its request costs. */
+    private void packIfWorthwhile() {
+        listedBytes += open.stream().mapToLong(Draft::unpackedBytes).sum();
+        if (listedBytes < MIN_CHUNK_BYTES || clusterId.isEmpty()) {
+            return;
+        }
+        listedBytes = 0;
+        long number = createdPacks++;
+        var pack = new ByteArrayOutputStream();
+        var onStored = open.stream()
+                .filter(file -> file.unpackedBytes() > 0)
+                .map(file -> file.addTo(pack, number))
+                .toList();
+        upload(Packs.name(writer, number), pack.toByteArray(), () -> onStored.forEach(Runnable::run));
+    }
+
+    /** Publishes a file from the bytes in memory, and deletes the packs that no other file needs. */
+    private void publishOwn(Draft draft) {
+        long number = ++committedFiles;
+        var file = draft.asFile(number, Optional.empty());
+        long from = deletedPacks;
+        if (from < createdPacks) {
+            deletedPacks = Stream.concat(open.stream(), finished.stream())
+                    .mapToLong(other -> other.firstPack)
+                    .reduce(createdPacks, Math::min);
+        }
+        long before = deletedPacks;
+        publish(draft.asFile(number), () -> {
+            publisher.publish(file, new Packs(writer, List.of()));
+            LongStream.range(from, before).forEach(pack -> output.store().delete(Packs.name(writer, pack)));
+        });
     }
 
     @Override
@@ -249,7 +351,7 @@ public final class StagedParts implements PartStore {
         while (!finished.isEmpty() && finished.element().lastSnapshot <= snapshot) {
             var file = finished.remove();
             finishedBytes -= FILE_BYTES + file.tail.size();
-            publish(file.asFile(++committedFiles));
+            publishOwn(file);
         }
         if (hasLeftovers) {
             hasLeftovers = false; // this snapshot has waited until all workers had published the restored files
@@ -259,7 +361,7 @@ public final class StagedParts implements PartStore {
 
     @Override
     public void commit(Object preparedElsewhere) {
-        StagedFile.parse(sink, preparedElsewhere).forEach(this::publish);
+        publishForeign(StagedFile.parse(sink, preparedElsewhere));
     }
 
     @Override

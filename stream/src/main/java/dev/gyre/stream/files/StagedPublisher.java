@@ -49,7 +49,7 @@ record StagedPublisher(String sink, StagedOutput output) {
     }
 
     /** Publishes a file in the store that it was prepared for, unless that has been done. */
-    void publish(StagedFile file) {
+    void publish(StagedFile file, Packs packs) {
         var store = output.stores().apply(file.url());
         if (file.isPublished() && !store.place().equals(output.store().place())) {
             return; // the sink has moved
@@ -71,7 +71,7 @@ record StagedPublisher(String sink, StagedOutput output) {
             }
             if (store.list(file.target(), false).stream()
                     .noneMatch(entry -> entry.name().equals(file.target()))) {
-                write(store, file, chunks);
+                write(store, file, chunks, packs);
             } else {
                 store.syncName(file.target());
             }
@@ -92,7 +92,7 @@ record StagedPublisher(String sink, StagedOutput output) {
         return number.matches("\\d{1,18}") ? Long.parseLong(number) : 0;
     }
 
-    private void write(FileStore store, StagedFile file, List<FileStore.Entry> stored) {
+    private void write(FileStore store, StagedFile file, List<FileStore.Entry> stored, Packs packs) {
         if (!file.conversion().isEmpty() && !file.conversion().equals(output.conversionName())) {
             throw new PermanentFailure(
                     sink,
@@ -105,17 +105,17 @@ record StagedPublisher(String sink, StagedOutput output) {
         for (var chunk : file.chunks()) {
             var name = StagedFile.chunkName(file.id(), chunks.size());
             var entry = byName.get(name);
+            var range = Packs.Range.of(chunk);
             if (chunk instanceof byte[] bytes) {
+                chunks.add(() -> bytes);
+            } else if (range.isPresent()) {
+                var bytes = packs.bytesOf(store, name, range.get())
+                        .orElseThrow(() -> missingPack(store, file, range.get()));
                 chunks.add(() -> bytes);
             } else if (entry != null && chunk.equals(entry.size())) {
                 chunks.add(() -> read(store, entry));
             } else {
-                throw new PermanentFailure(
-                        sink,
-                        "has lost " + chunk + " bytes of " + file.target() + ": the file " + name
-                                + " of its snapshot is missing or incomplete in " + store.place()
-                                + ". Restore that file. To continue without it, give the sink a new name and call flow.dropState(\""
-                                + sink + "\")");
+                throw lost(store, file, chunk, "the file " + name);
             }
         }
         StagedOutput.Conversion conversion =
@@ -125,6 +125,28 @@ record StagedPublisher(String sink, StagedOutput output) {
                 file.id() + UUID.randomUUID() + ".writing",
                 out -> conversion.convert(join(chunks), out));
         log.debug("{}/{} has been published", store.place(), file.target());
+    }
+
+    /** Another writer deletes the packs when it has published their files, which the next attempt finds out. */
+    private RuntimeException missingPack(FileStore store, StagedFile file, Packs.Range range) {
+        var first = Packs.name(file.writer(), range.first());
+        if (store.list(file.writer() + MARK, false).stream().anyMatch(mark -> markOf(file, mark) >= file.number())) {
+            return new TransientFailure(first + " has been deleted", new NoSuchFileException(first));
+        }
+        return lost(
+                store,
+                file,
+                range.bytes(),
+                "one of the files " + first + " to " + Packs.name(file.writer(), range.last()));
+    }
+
+    private PermanentFailure lost(FileStore store, StagedFile file, Object bytes, String what) {
+        return new PermanentFailure(
+                sink,
+                "has lost " + bytes + " bytes of " + file.target() + ": " + what
+                        + " of its snapshot is missing or incomplete in " + store.place()
+                        + ". Restore that file. To continue without it, give the sink a new name and call flow.dropState(\""
+                        + sink + "\")");
     }
 
     private static byte[] read(FileStore store, FileStore.Entry chunk) {

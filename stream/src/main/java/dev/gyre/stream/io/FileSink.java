@@ -212,7 +212,7 @@ public final class FileSink<T> implements Sink<T> {
 
     /**
      * Sets the number of sub-folders in which a worker has a file open at a time. One more finishes the oldest file, so
-     * too low a limit leads to many small files. The default is 64.
+     * too low a limit leads to many small files. The default is 4,096. A file that is open holds no descriptor of its own.
      *
      * @throws IllegalArgumentException if {@code files} is not positive
      */
@@ -278,8 +278,8 @@ public final class FileSink<T> implements Sink<T> {
         var output = appended.get();
         output.open(environment, !layout.levels().isEmpty());
         return new RollingWriter<>(
-                () -> new FolderParts(output, layout.fullSuffix(), context, environment),
-                e -> SinkFileSystem.failure(output.path(), "written to", e),
+                () -> new FolderParts(output, Optional.of(layout.fullSuffix()), context, environment),
+                output::writeFailure,
                 layout,
                 policy,
                 environment);

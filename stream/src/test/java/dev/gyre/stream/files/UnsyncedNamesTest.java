@@ -44,7 +44,7 @@ class UnsyncedNamesTest {
         var store = new FolderStore(root, disk);
         var output = new StagedOutput(store, url -> store, "part", "", "", InputStream::transferTo);
         var file = new StagedFile(store.url(), "_gyre/writer-", 1, "_gyre/file-", TARGET, "", List.of(new byte[1]));
-        new StagedPublisher("out", output).publish(file);
+        new StagedPublisher("out", output).publish(file, new Packs(file.writer(), List.of()));
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
+import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.snapshot.MemoryBuckets;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import dev.gyre.stream.testing.SinkKit;
@@ -31,6 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class BucketSinkTest {
     private static final String LARGE = "x".repeat(70_000);
+
+    /** Too small for a chunk, and so stored in a pack by the second snapshot that has it. */
+    private static final String MEDIUM = "y".repeat(40_000);
 
     private final MemoryBuckets buckets = new MemoryBuckets(1);
     private final SnapshotLocation location = buckets.location("out");
@@ -136,6 +140,77 @@ class BucketSinkTest {
     }
 
     @Test
+    void snapshotsOfManySlowFilesHaveLittleMoreThanTheNewBytes() {
+        var line = "z".repeat(800);
+        long bytes = 0;
+        var environment = SinkEnvironment.UNKNOWN.withClusterId("c1");
+        var context = new Sink.Context(0, 1, List.of());
+        Object last = List.of();
+        try (var writer = sink.foldersBy(record -> record.substring(0, 2)).open(context, environment)) {
+            for (int snapshot = 1; snapshot <= 60; snapshot++) {
+                for (int folder = 10; folder < 60; folder++) {
+                    writer.write(folder + line, 0);
+                }
+                last = writer.prepare(snapshot).orElseThrow();
+                bytes += bytesIn(last);
+                writer.committed(snapshot);
+                await().pollInterval(Duration.ofMillis(1)).pollInSameThread().until(writer::hasArrived);
+            }
+        }
+        assertThat(bytes).isLessThan(2L * 60 * 50 * line.length());
+        assertThat(hidden()).hasSize(30);
+
+        try (var recovered = sink.open(new Sink.Context(0, 2, List.of(last)), environment)) {
+            await().pollInSameThread().until(recovered::hasShown);
+            assertThat(hidden())
+                    .filteredOn(name -> name.endsWith(".chunk"))
+                    .as("those that the snapshot lacks")
+                    .hasSize(1);
+        }
+        assertThat(lines(location))
+                .hasSize(60 * 50)
+                .allMatch(record -> record.substring(2).equals(line));
+    }
+
+    private static long bytesIn(Object committable) {
+        return switch (committable) {
+            case byte[] bytes -> bytes.length;
+            case List<?> list ->
+                list.stream().mapToLong(BucketSinkTest::bytesIn).sum();
+            default -> 0;
+        };
+    }
+
+    @Test
+    void packIsDeletedWhenItsLastFileIsPublished() {
+        try (var kit = SinkKit.of(sink)) {
+            kit.write(MEDIUM);
+            kit.snapshot();
+            kit.snapshot();
+            assertThat(hidden()).singleElement().asString().endsWith("pack-0.chunk");
+
+            kit.finish();
+            kit.snapshot();
+        }
+        assertThat(lines(location)).containsExactly(MEDIUM);
+        assertThat(hidden()).singleElement().asString().endsWith("published-1");
+    }
+
+    @Test
+    void lostPackIsNamed() {
+        try (var kit = SinkKit.of(sink)) {
+            kit.write(MEDIUM);
+            for (int snapshot = 0; snapshot < 3; snapshot++) {
+                kit.snapshot();
+            }
+            hidden().forEach(name -> location.open().delete("_gyre/" + name));
+            assertThatThrownBy(kit::crash)
+                    .isInstanceOf(PermanentFailure.class)
+                    .hasMessageContainingAll("has lost 40001 bytes", "pack-0.chunk");
+        }
+    }
+
+    @Test
     void jobResumesAfterAnotherHasRunFromItsOlderSavepoint() {
         try (var original = SinkKit.of(sink)) {
             original.snapshot();
@@ -233,7 +308,8 @@ class BucketSinkTest {
             for (int step = 0; step < 60; step++) {
                 int choice = random.nextInt(12);
                 if (choice < 7) {
-                    pending.add(random.nextInt(3) + " " + step + (random.nextBoolean() ? LARGE : ""));
+                    pending.add(random.nextInt(3) + " " + step
+                            + List.of("", MEDIUM, LARGE).get(random.nextInt(3)));
                     kit.write(random.nextInt(workers), pending.getLast());
                 } else if (choice == 7) {
                     kit.prepare();
@@ -259,8 +335,12 @@ class BucketSinkTest {
             committed.addAll(pending);
         }
         failing.failAtRate(0);
-        assertThat(lines(where).stream().map(line -> line.replace(LARGE, "+")))
+        assertThat(lines(where).stream().map(BucketSinkTest::abbreviated))
                 .containsExactlyInAnyOrderElementsOf(
-                        committed.stream().map(line -> line.replace(LARGE, "+")).toList());
+                        committed.stream().map(BucketSinkTest::abbreviated).toList());
+    }
+
+    private static String abbreviated(String line) {
+        return line.replace(LARGE, "++").replace(MEDIUM, "+");
     }
 }

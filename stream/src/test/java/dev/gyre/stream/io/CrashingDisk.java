@@ -51,6 +51,14 @@ final class CrashingDisk extends SinkFileSystem {
         return opened(file, super.append(file));
     }
 
+    @Override
+    public FileChannel reopen(Path file) throws IOException {
+        act();
+        var channel = super.reopen(file);
+        files.put(channel, file);
+        return channel;
+    }
+
     private FileChannel opened(Path file, FileChannel channel) {
         files.put(channel, file);
         created.add(file);

@@ -14,6 +14,7 @@ import dev.gyre.stream.files.SinkFileSystem;
 import dev.gyre.stream.testing.SinkKit;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -290,7 +291,7 @@ class FileSinkTest {
             }
         };
         try (var kit = SinkKit.of(lines().compressed(broken))) {
-            assertThatThrownBy(() -> kit.write("a")).hasMessage("no native library");
+            assertThatThrownBy(() -> kit.write("a".repeat(70_000))).hasMessage("no native library");
             assertThatThrownBy(kit::prepare).hasMessage("no native library");
         }
     }
@@ -481,5 +482,49 @@ class FileSinkTest {
                         SinkKit.checkLoss(trusting, number -> "record " + number, () -> stored, () -> stored::clear))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("has lost output");
+    }
+
+    @Test
+    void unsortedRecordsGiveOneFileForEachFolderWithFewDescriptors() throws IOException {
+        var channels = new ArrayList<FileChannel>();
+        var disk = new SinkFileSystem() {
+            @Override
+            public void write(FileChannel channel, ByteBuffer bytes) throws IOException {
+                channels.removeIf(known -> !known.isOpen() || known.equals(channel));
+                channels.add(channel);
+                assertThat(channels).hasSizeLessThanOrEqualTo(64);
+                super.write(channel, bytes);
+            }
+
+            @Override
+            public void force(FileChannel channel) {}
+
+            @Override
+            public void forceFolder(Path synced) {}
+        };
+        var sink = lines().foldersBy(line -> "k" + Integer.parseInt(line) % 100).compressed(Compression.gzip());
+        try (var kit = SinkKit.of(sink.on(disk))) {
+            for (int i = 0; i < 300; i++) {
+                kit.write(Integer.toString(i));
+                if (i == 150) {
+                    kit.snapshot();
+                }
+            }
+            kit.finish();
+            kit.snapshot();
+            assertThat(kit.findings()).isEmpty();
+        }
+        assertThat(files(folder).values()).hasSize(100).contains(List.of("7", "107", "207"));
+    }
+
+    @Test
+    void returnToAFolderWhoseFileWasDisplacedIsReported() {
+        try (var kit = SinkKit.of(lines().foldersBy(line -> line).maxOpenFiles(2))) {
+            List.of("a", "b", "c").forEach(kit::write);
+            assertThat(kit.findings()).isEmpty();
+
+            kit.write("a");
+            assertThat(kit.findings()).singleElement().asString().contains("too-many-output-folders", "maxOpenFiles");
+        }
     }
 }

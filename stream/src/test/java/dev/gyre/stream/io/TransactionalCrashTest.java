@@ -147,6 +147,7 @@ class TransactionalCrashTest {
         run.disk.left = -1;
         run.recover(WORKERS);
         run.write(0);
+        run.kit.finish();
         run.kit.prepare();
         run.commit();
         run.kit.tell();

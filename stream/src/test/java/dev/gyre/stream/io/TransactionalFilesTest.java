@@ -35,6 +35,10 @@ class TransactionalFilesTest {
         return disk.list(folder);
     }
 
+    private List<String> visible() throws IOException {
+        return names().stream().filter(name -> !name.startsWith(".")).toList();
+    }
+
     /** Returns the lines of all committed files, in order of file name. */
     static List<String> output(Path folder) throws IOException {
         var all = new ArrayList<String>();
@@ -54,10 +58,10 @@ class TransactionalFilesTest {
         kit.flush();
         assertThat(output(folder)).isEmpty();
         kit.prepare();
-        assertThat(names()).containsExactly(".part-1-0-1.prepared", ".part-1-1-1.prepared");
+        assertThat(names()).hasSize(2).allMatch(name -> name.startsWith("."));
         kit.commit();
         kit.tell();
-        assertThat(names()).containsExactly("part-000000000001-00000", "part-000000000001-00001");
+        assertThat(visible()).containsExactly("part-000000000001-00000", "part-000000000001-00001");
         kit.write(0, "c");
         kit.snapshot();
         assertThat(output(folder)).containsExactly("a", "b", "c");
@@ -98,7 +102,72 @@ class TransactionalFilesTest {
         kit.snapshot();
         Files.delete(folder.resolve("part-000000000001-00000"));
         kit.crash();
+        kit.snapshot();
         assertThat(names()).isEmpty();
+    }
+
+    @Test
+    void preparedFileThatIsLostFailsTheRecoveryUntilTheLossIsAccepted() throws IOException {
+        var kit = SinkKit.of(sink());
+        kit.write("a");
+        kit.prepare();
+        kit.commit();
+        var hidden = names().getFirst();
+        Files.delete(folder.resolve(hidden));
+
+        assertThatThrownBy(kit::crash)
+                .isInstanceOf(PermanentFailure.class)
+                .hasMessageContainingAll("has lost 2 bytes", "create the empty file " + hidden + ".published.replaced");
+
+        Files.createFile(folder.resolve(hidden + ".published.replaced"));
+        kit.restart(sink());
+        kit.snapshot();
+        assertThat(names()).isEmpty();
+    }
+
+    @Test
+    void lastFileThatIsLostFailsItsCommit() throws IOException {
+        var kit = SinkKit.of(sink());
+        kit.write("a");
+        kit.finish();
+        kit.prepare();
+        kit.commit();
+        Files.delete(folder.resolve(names().getFirst()));
+
+        assertThatThrownBy(kit::tell).isInstanceOf(PermanentFailure.class).hasMessageContaining("has lost 2 bytes");
+    }
+
+    @Test
+    void finishedJobLeavesNothingHiddenAndResumesInAnEmptiedFolder() throws IOException {
+        var kit = SinkKit.of(sink());
+        kit.write("a");
+        kit.snapshot();
+        kit.write("b");
+        kit.finish();
+        kit.write("c");
+        kit.snapshot();
+        assertThat(names()).containsExactly("part-000000000001-00000", "part-000000000002-00000");
+        for (var name : names()) {
+            Files.delete(folder.resolve(name));
+        }
+
+        kit.crash();
+        assertThat(names()).isEmpty();
+    }
+
+    @Test
+    void jobFromASavepointLeavesThePreparedFileOfTheOriginal() throws IOException {
+        var original = SinkKit.of(sink());
+        original.snapshot();
+        try (var copy = original.copyFromSavepoint(sink())) {
+            original.write("a");
+            original.prepare();
+            original.commit();
+            copy.crash();
+            copy.snapshot();
+        }
+        original.crash();
+        assertThat(output(folder)).containsExactly("a");
     }
 
     @Test
@@ -121,6 +190,7 @@ class TransactionalFilesTest {
         assertThat(names())
                 .containsExactly(
                         ".other-0-0.writing",
+                        ".part-0-7-3.prepared",
                         ".part-9-0-3.prepared",
                         ".part-9-0.writing",
                         "part-000000000000-00000",
@@ -143,7 +213,7 @@ class TransactionalFilesTest {
     void closedWriterLeavesNoFile() throws IOException {
         var kit = SinkKit.of(sink());
         kit.write("x".repeat(100_000));
-        assertThat(names()).containsExactly(".part-1-0.writing");
+        assertThat(names()).containsExactly(".part-1-0-0.writing");
         kit.close();
         assertThat(names()).isEmpty();
     }
@@ -162,7 +232,7 @@ class TransactionalFilesTest {
         assertThat(part).hasContent("old");
         assertThat(names())
                 .as("a leftover would make the next run restart under another number")
-                .noneMatch(name -> name.endsWith(".prepared"));
+                .noneMatch(name -> name.endsWith(".pending"));
     }
 
     @Test
@@ -189,6 +259,7 @@ class TransactionalFilesTest {
         kit.prepare();
         kit.crash();
         kit.write("a");
+        kit.finish();
         kit.snapshot();
         assertThat(names()).containsExactly("part-000000000002-00000");
     }
@@ -199,6 +270,7 @@ class TransactionalFilesTest {
             var none = folder.resolve(name).resolve("out");
             var kit = SinkKit.of(name.equals("plain") ? TextFiles.writer(none) : TextFiles.transactional(none));
             kit.write("a");
+            kit.finish();
             kit.snapshot();
             try (var files = Files.list(none)) {
                 assertThat(files).hasSize(1);
@@ -218,10 +290,9 @@ class TransactionalFilesTest {
             }
         };
         var kit = SinkKit.of(TextFiles.transactional(folder, "part", denying));
-        kit.write("a");
-        assertThatThrownBy(kit::prepare)
-                .hasMessage(folder.resolve(".part-1-0.writing")
-                        + " cannot be written: permission is denied; grant access to the user that runs the job");
+        assertThatThrownBy(() -> kit.write("a"))
+                .hasMessage(folder
+                        + " cannot be written to: permission is denied; grant access to the user that runs the job");
     }
 
     @Test
@@ -246,8 +317,8 @@ class TransactionalFilesTest {
                         kit.write("x".repeat(10_000));
                     }
                 })
-                .hasMessage(folder.resolve(".part-1-0.writing")
-                        + " cannot be written: the disk is full; free some space, and let the job recover")
+                .hasMessage(
+                        folder + " cannot be written to: the disk is full; free some space, and let the job recover")
                 .extracting(e -> ((StorageException) e).kind())
                 .isEqualTo(StorageException.Kind.FULL);
         assertThatThrownBy(kit::prepare)
@@ -255,6 +326,7 @@ class TransactionalFilesTest {
                 .hasFieldOrPropertyWithValue("kind", StorageException.Kind.FULL);
         kit.crash();
         assertThat(output(folder)).containsExactly("a");
+        kit.snapshot();
         assertThat(names()).hasSize(1);
     }
 
