@@ -105,7 +105,12 @@ class ClusterSnapshotsTest {
         for (int earlier = 0; earlier < 2; earlier++) {
             try (var log = new CapturedLog();
                     var host = start(id -> ClusterJob.Settings.workers(3).snapshotsIn(folder))) {
-                await(host.client(JobControl.class), status -> status.snapshot() != null && status.snapshot() > 2);
+                boolean hasOthers = earlier > 0;
+                await(
+                        host.client(JobControl.class),
+                        status -> status.snapshot() != null
+                                && status.snapshot() > 2
+                                && String.valueOf(status.findings()).contains("snapshots-not-resumed") == hasOthers);
                 assertThat(log.linesWith("snapshots of another cluster").isEmpty())
                         .isEqualTo(earlier == 0);
             }

@@ -79,8 +79,12 @@ final class HttpHandler extends SimpleChannelInboundHandler<Request> {
             ChannelHandlerContext context, Principal principal, ByteBuf body, Duration limit) {
         var response = new CompletableFuture<HttpReply>();
         long connection = gateway.register(new HttpReplyQueue(gateway.replyBudget(), response::complete));
-        Runnable giveUp = () ->
-                response.complete(HttpReply.error(504, ErrorCode.TIMEOUT, gateway.nodeId() + " did not reply in time"));
+        Runnable giveUp = () -> response.complete(
+                HttpReply.error(
+                        504,
+                        ErrorCode.TIMEOUT,
+                        gateway.nodeId() + " did not reply within " + limit.toSeconds()
+                                + " seconds. The request may still be carried out; /health/ready shows whether the node is stalled"));
         var timeout = context.executor().schedule(giveUp, limit.toNanos(), TimeUnit.NANOSECONDS);
         try {
             gateway.submitBody(connection, principal, body, throttle)

@@ -23,6 +23,7 @@ record JobRequest(String method, String path, String query) {
     Duration timeout() {
         return switch (path) {
             case "/savepoint", "/delete-savepoint" -> Duration.ofHours(1);
+            case "/query" -> Duration.ofMinutes(2);
             default -> method.equals("POST") ? Duration.ofMinutes(2) : HttpHandler.REPLY_TIMEOUT;
         };
     }

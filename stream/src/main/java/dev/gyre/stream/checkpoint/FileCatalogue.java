@@ -1,6 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
 import dev.gyre.core.Outcome;
+import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.async.TaskLimit;
@@ -9,6 +10,7 @@ import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.JobPhase;
+import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Operation;
 import dev.gyre.stream.control.SnapshotPart;
 import dev.gyre.stream.snapshot.BucketSnapshots;
@@ -64,7 +66,7 @@ public final class FileCatalogue {
     private boolean isDue;
     private boolean isSweeping;
     private boolean isLeader;
-    private boolean hasReportedOthers;
+    private Optional<Problem> otherSnapshots = Optional.empty();
 
     /** Whether anything was written since the last listing, so that a bucket may have unfinished uploads. */
     private boolean mayHaveUploads = true;
@@ -165,6 +167,11 @@ public final class FileCatalogue {
                 tick(isLeader);
             });
         }
+    }
+
+    /** Returns a notice while the job's first generation runs beside snapshots that it has not resumed from. */
+    public Optional<Problem> notice() {
+        return otherSnapshots.filter(problem -> state.generation() == 1);
     }
 
     /** Deletes the files that only aborted snapshots refer to, as far as those are ruled out, and returns their names. */
@@ -314,23 +321,21 @@ public final class FileCatalogue {
 
         /** Clusters may share a folder, but it looks the same when a cluster has lost all its data folders. */
         private void reportOtherClusters(Set<String> listed) {
-            if (hasReportedOthers || isInBucket || state.savepoint().isPresent()) {
-                return;
-            }
-            listed.stream()
+            var found = listed.stream()
+                    .filter(object -> !isInBucket && state.origin().isEmpty())
                     .flatMap(object -> ObjectName.of(object).stream())
                     .flatMap(name -> name.cluster().stream())
                     .filter(other -> !other.equals(cluster.id()))
                     .findFirst()
-                    .ifPresent(other -> {
-                        hasReportedOthers = true;
-                        log.warn(
-                                "the snapshot folder has snapshots of another cluster, whose files have -by-{}- in their"
-                                        + " names. This job has not resumed from them, but started without state. If that"
-                                        + " was not intended, stop it and put back the nodes' data folders. If that cluster"
-                                        + " was discarded, delete its files",
-                                other);
-                    });
+                    .map(other -> JobProblem.SNAPSHOTS_NOT_RESUMED.problem(
+                            "the snapshot folder has snapshots of another cluster, whose files have -by-" + other
+                                    + "- in their names. This job has not resumed from them, but started without state."
+                                    + " If that was not intended, stop it and put back the nodes' data folders. If that"
+                                    + " cluster was discarded, delete its files"));
+            if (otherSnapshots.isEmpty()) {
+                found.ifPresent(problem -> log.warn("{}", problem));
+            }
+            otherSnapshots = found;
         }
 
         private boolean isStillInLast(String object) {

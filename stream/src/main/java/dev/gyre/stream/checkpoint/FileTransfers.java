@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
@@ -64,7 +65,7 @@ final class FileTransfers {
                     var copied = eachPiece(
                             file,
                             (offset, length) -> isWanted.getAsBoolean()
-                                    ? after(background.run(() -> read(local, offset, length)), writing::write)
+                                    ? after(onDisk(() -> read(local, offset, length)), writing::write)
                                     : unwanted());
                     copied.whenDone(outcome -> Outcomes.error(outcome).ifPresent(error -> writing.giveUp()));
                     return after(copied, done -> writing.finish()).map(stored -> file);
@@ -87,8 +88,7 @@ final class FileTransfers {
                 return Promise.of(Outcome.of(downloadFailure.get()));
             }
             var piece = after(
-                    store.read(file.object(), offset, length),
-                    bytes -> background.run(() -> write(local, offset, bytes)));
+                    store.read(file.object(), offset, length), bytes -> onDisk(() -> write(local, offset, bytes)));
             piece.whenDone(outcome -> downloadFailure = downloadFailure.or(() -> Outcomes.error(outcome)));
             return piece;
         }));
@@ -96,7 +96,18 @@ final class FileTransfers {
 
     /** Computes the {@linkplain FileChecksums checksum} of a local file. */
     Promise<Long> checksum(Path local) {
-        return checksums.run(() -> background.run(() -> checksumOf(local)));
+        return checksums.run(() -> onDisk(() -> checksumOf(local)));
+    }
+
+    /** Leaves the report of a failure to the snapshot or the restore. One that was abandoned has deleted its files. */
+    private <T> Promise<T> onDisk(Callable<T> work) {
+        return background.run(() -> {
+            try {
+                return work.call();
+            } catch (IOException e) {
+                throw new RpcError(ErrorCode.CRASH, "a local file of the state cannot be used: " + e);
+            }
+        });
     }
 
     static long checksumOf(Path local) throws IOException {

@@ -48,6 +48,9 @@ public enum JobProblem implements ProblemCode {
     /** A local job does not start, because its data folder has snapshots but no control log. */
     CONTROL_LOG_MISSING,
 
+    /** A new cluster has started without state, although its folder has another cluster's snapshots of the same job. */
+    SNAPSHOTS_NOT_RESUMED,
+
     /** A local job has completed an interrupted run, which may not cover the input that was added meanwhile. */
     INTERRUPTED_RUN_COMPLETED,
 

@@ -144,7 +144,10 @@ public final class JobMonitor {
     private void share() {
         if (sharesBoard && isLeader.getAsBoolean()) {
             board.put(summary());
-            board.checkSilence(state.phase() == JobPhase.RUNNING ? state.workers() : List.of(), node.nowNanos());
+            board.checkSilence(
+                    state.phase() == JobPhase.RUNNING ? state.workers() : List.of(),
+                    worker -> !state.isAlive(worker),
+                    node.nowNanos());
         }
     }
 

@@ -34,10 +34,14 @@ public final class MetricsBoard {
         blocked.remove(worker);
     }
 
-    /** Finds the workers that should report and do not. Their last rates are withdrawn, since they would look healthy. */
-    synchronized void checkSilence(List<Integer> running, long nowNanos) {
+    /**
+     * Finds the workers that should report and do not. Their last rates are withdrawn, since they would look healthy.
+     *
+     * @param isLost tells whether the job has given up on a worker, which then stays blocked until it returns
+     */
+    synchronized void checkSilence(List<Integer> running, IntPredicate isLost, long nowNanos) {
         seenNanos.keySet().retainAll(running);
-        blocked.retainAll(running);
+        blocked.removeIf(worker -> !running.contains(worker) && !isLost.test(worker));
         for (int worker : running) {
             long silentNanos = nowNanos - seenNanos.computeIfAbsent(worker, absent -> nowNanos);
             if (silentNanos >= SILENCE.toNanos() && blocked.add(worker)) {

@@ -223,6 +223,8 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         var partChecks = new PartChecks(parts, stores::isInBucket);
         this.connection = new CoordinatorConnection(node, deployment, coordinator, raft, partChecks, monitor);
         this.requests = new RequestTracker(state, connection::forward);
+        coordinator.watchConnections(worker -> worker < deployment.nodes().size()
+                && node.peers().isConnected(deployment.nodes().get(worker)));
         this.graph = new MetricsGraph(settings.plan());
         this.supervisor = new WorkerSupervisor(
                 numbered, settings, deployment, flags.version(), parts, stores, state, monitor.worker(), connection);
@@ -552,6 +554,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         initialSavepoint.notice().ifPresent(notices::add);
         stores.notice().ifPresent(notices::add);
         stores.folderNotice().ifPresent(notices::add);
+        stores.catalogue().notice().ifPresent(notices::add);
         parts.damaged().notice().ifPresent(notices::add);
         // A host that keeps no health does not have it among its problems.
         snapshotWatch.notice().filter(overdue -> !notices.contains(overdue)).ifPresent(notices::add);

@@ -51,9 +51,23 @@ final class RequestTracker {
 
         private long sentNanos;
 
+        /** When this node last knew a leader. */
+        private long ledNanos;
+
         Pending(Request request, long begunNanos) {
             this.request = request;
             this.begunNanos = begunNanos;
+            this.ledNanos = begunNanos;
+        }
+
+        /** The snapshot for a savepoint is awaited while there is a leader, since nobody else would copy it. */
+        boolean isOverdue(long nowNanos) {
+            boolean isForSavepoint = request instanceof Request.SnapshotNow(var id)
+                    && id.startsWith(Request.SnapshotNow.SAVEPOINT_PREFIX);
+            return isForSavepoint
+                    ? nowNanos - ledNanos >= TIMEOUT.toNanos()
+                            || nowNanos - begunNanos >= NodeHandle.SAVEPOINT_TIMEOUT.toNanos()
+                    : nowNanos - begunNanos >= TIMEOUT.toNanos();
         }
     }
 
@@ -88,6 +102,9 @@ final class RequestTracker {
     void retry(Optional<String> leader, long nowNanos) {
         completeAnswered();
         for (var entry : List.copyOf(pending)) {
+            if (leader.isPresent()) {
+                entry.ledNanos = nowNanos;
+            }
             var timeout = timeout(entry, nowNanos);
             if (timeout.isPresent()) {
                 complete(entry, timeout.get());
@@ -126,12 +143,13 @@ final class RequestTracker {
                                             entry.request.id() + " was not started: for " + LEADER_TIMEOUT
                                                     + " this node has known no leader; retry when a majority of the voters is running"))));
         }
-        return age < TIMEOUT.toNanos()
+        return !entry.isOverdue(nowNanos)
                 ? Optional.empty()
                 : Optional.of(new Outcome.Unknown<>(new RpcError(
                         ErrorCode.TIMEOUT,
-                        JobProblem.JOB_REQUEST_TIMED_OUT.problem(entry.request.id() + " has no outcome after " + TIMEOUT
-                                + ", and may still be carried out: check the job's status"))));
+                        JobProblem.JOB_REQUEST_TIMED_OUT.problem(entry.request.id() + " has no outcome after "
+                                + Duration.ofNanos(age).toSeconds()
+                                + " seconds, and may still be carried out: check the job's status"))));
     }
 
     /** Removes the request before completing it, because a callback may submit the next one. */

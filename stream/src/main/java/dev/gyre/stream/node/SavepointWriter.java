@@ -335,6 +335,10 @@ final class SavepointWriter {
                 var text = "the savepoint in " + folder.place() + " is incomplete: " + error.text()
                         + ". Delete the folder";
                 end(Answered.failed(id, JobProblem.SAVEPOINT_INCOMPLETE.problem(text)));
+            } else if (inUse.isEmpty() && error.code().equals(ErrorCode.TIMEOUT)) {
+                var text = "no savepoint was written, because the job has not taken its snapshot in time: check the"
+                        + " job's status, and repeat the request";
+                end(Answered.failed(id, JobProblem.JOB_REQUEST_TIMED_OUT.problem(text)));
             } else {
                 // Before it has a snapshot, the error is that of the request for one.
                 var problem = inUse.isPresent()

@@ -27,7 +27,7 @@ class MetricsBoardTest {
         for (int second = 0; second <= 5; second++) {
             assertThat(board.silenceNotices()).isEmpty();
             report(0);
-            board.checkSilence(List.of(0, 1), second * SECOND);
+            board.checkSilence(List.of(0, 1), worker -> false, second * SECOND);
         }
 
         assertThat(board.silenceNotices())
@@ -40,6 +40,18 @@ class MetricsBoardTest {
                 .containsExactly(0.25, 1.0);
 
         report(1);
+        assertThat(board.silenceNotices()).isEmpty();
+    }
+
+    @Test
+    void blockedWorkerStaysNamedWhileTheJobRunsWithoutIt() {
+        board.checkSilence(List.of(1), worker -> false, 0);
+        board.checkSilence(List.of(1), worker -> false, 5 * SECOND);
+
+        board.checkSilence(List.of(), worker -> worker == 1, 30 * SECOND);
+        assertThat(board.silenceNotices()).singleElement().asString().contains("worker 1");
+
+        board.checkSilence(List.of(), worker -> false, 40 * SECOND);
         assertThat(board.silenceNotices()).isEmpty();
     }
 }
