@@ -73,6 +73,13 @@ provide_postgres_18() {
     ln -s "$tools/postgres-18/bin/initdb" "$tools/usr/bin/initdb-18"
 }
 
+provide_pyarrow() {
+    ! command -v python-pyarrow >/dev/null || return 0
+    micromamba create -q -y -p "$tools/pyarrow" -c conda-forge pyarrow
+    mkdir -p "$tools/usr/bin"
+    ln -s "$tools/pyarrow/bin/python" "$tools/usr/bin/python-pyarrow"
+}
+
 # Provides each constant of dev.gyre.testsupport.Program.
 provide_test_programs() {
     provide_postgres
@@ -86,6 +93,7 @@ provide_test_programs() {
     unpacked pgbouncer pgbouncer
     unpacked promtool prometheus
     from_conda 'minio duckdb' minio-server duckdb-cli
+    provide_pyarrow
     if ! command -v apicurio-registry >/dev/null; then
         .ci/registry "$tools/registry"
         PATH=$PATH:$tools/registry

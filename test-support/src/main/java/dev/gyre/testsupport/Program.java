@@ -27,6 +27,10 @@ public enum Program {
             "initdb-18",
             "micromamba create -p FOLDER -c conda-forge postgresql=18, and link FOLDER/bin/initdb as initdb-18 on the PATH"),
     PROMTOOL("promtool", "apt-get install prometheus"),
+    /** A link to a Python that has pyarrow. */
+    PYARROW(
+            "python-pyarrow",
+            "micromamba create -p FOLDER -c conda-forge pyarrow, and link FOLDER/bin/python as python-pyarrow on the PATH"),
     STRACE("strace", "apt-get install strace");
 
     /** Debian installs each version of PostgreSQL below this folder, and does not put its server on the PATH. */
