@@ -138,6 +138,10 @@ class IdleJobTest {
             feed(0, 30, running);
             assertThat(writes()).isZero();
 
+            for (int i = 0; i < 3; i++) {
+                feed(1, 1, running); // a part that refers to too many objects rewrites some of their state once
+            }
+            bucket.requests.clear();
             bucket.traffic.set(0);
             for (int i = 0; i < 10; i++) {
                 feed(1, 1, running);

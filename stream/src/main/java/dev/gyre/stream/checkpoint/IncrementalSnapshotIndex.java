@@ -327,6 +327,13 @@ public final class IncrementalSnapshotIndex {
         }
     }
 
+    /** Removes the objects that save the least writing, until at most {@code count} are left. */
+    void keepMostSparing(SortedSet<String> objects, int count) {
+        while (objects.size() > count) {
+            objects.remove(Collections.min(objects, Comparator.comparingLong(this::spares)));
+        }
+    }
+
     private Collection<String> mostSparing() {
         return used.keySet().stream()
                 .sorted(Comparator.comparingLong(this::spares).reversed())

@@ -372,6 +372,7 @@ public final class OngoingSnapshot implements GroupSnapshotOutput {
         }
         if (before.older().size() == SnapshotPart.OLDER_MAX) {
             unkeyed.remove(Section.DATABASE_IMAGE);
+            index.keepMostSparing(usable, SnapshotPart.OLDER_MAX - 2); // or the next part would have to do the same
             return false;
         }
         var part = new SnapshotPartWriter(object);
