@@ -197,6 +197,10 @@ class SettingFormsTest {
                         Setting.STATE_QUOTA,
                         Setting.JOB_WORKERS,
                         Setting.JOB_SNAPSHOT_INTERVAL));
+        if (kind == Kind.CLUSTER_JOB) {
+            assertThat(effective.remove(Setting.RAFT_ELECTION_TIMEOUT)).isEqualTo(new Effective("1s", "default"));
+            assertThat(effective.remove(Setting.RAFT_HEARTBEAT)).isEqualTo(new Effective("100ms", "default"));
+        }
         assertThat(effective)
                 .isNotEmpty()
                 .allSatisfy((setting, actual) ->

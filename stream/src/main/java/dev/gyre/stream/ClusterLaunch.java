@@ -23,6 +23,7 @@ import dev.gyre.stream.transport.TransportMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** A job together with the settings with which one node of a cluster runs it. */
@@ -105,6 +106,9 @@ final class ClusterLaunch {
                 .autoscaled(job.autoscaler())
                 .startingFrom(job.readableSavepoint())
                 .withoutSavepoint(job.missingSavepoint());
+        if (!nodeSettings.timing().equals(settings.timing)) {
+            reportNetworkTiming();
+        }
         var ownGroups = groups.names().stream()
                 .filter(group -> !otherGroups.contains(group))
                 .toList();
@@ -115,6 +119,14 @@ final class ClusterLaunch {
     private Timing timingAt(NodeContext<?, ?> node) {
         boolean isOnNetwork = node.peers().addressOf(node.nodeId()).isPresent();
         return isOnNetwork && settings.timing.equals(Timing.defaults()) ? NETWORK_TIMING : settings.timing;
+    }
+
+    /** Corrects the report of the Raft groups, which take the timing for the program's. */
+    private void reportNetworkTiming() {
+        var values = overrides.values();
+        Stream.of(Setting.RAFT_ELECTION_TIMEOUT, Setting.RAFT_HEARTBEAT)
+                .takeWhile(setting -> values.peek(setting).isEmpty())
+                .forEach(setting -> values.attribute(setting, "default for jobs"));
     }
 
     private void report(JobNodeSettings node, JobFlags flags) {

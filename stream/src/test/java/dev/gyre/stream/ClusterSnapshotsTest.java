@@ -12,7 +12,6 @@ import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.snapshot.ReplicatedSnapshots;
-import dev.gyre.testsupport.CapturedLog;
 import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,13 +25,11 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Tests where a job on three nodes stores its snapshots, and what it reports when it cannot. Uses real time and files.
  */
 @Slow
-@Isolated
 class ClusterSnapshotsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -103,16 +100,15 @@ class ClusterSnapshotsTest {
     @Test
     void newClusterWarnsOfTheSnapshotsThatItDoesNotResumeFrom() {
         for (int earlier = 0; earlier < 2; earlier++) {
-            try (var log = new CapturedLog();
-                    var host = start(id -> ClusterJob.Settings.workers(3).snapshotsIn(folder))) {
-                boolean hasOthers = earlier > 0;
-                await(
+            try (var host = start(id -> ClusterJob.Settings.workers(3).snapshotsIn(folder))) {
+                int expected = earlier;
+                var status = await(
                         host.client(JobControl.class),
-                        status -> status.snapshot() != null
-                                && status.snapshot() > 2
-                                && String.valueOf(status.findings()).contains("snapshots-not-resumed") == hasOthers);
-                assertThat(log.linesWith("snapshots of another cluster").isEmpty())
-                        .isEqualTo(earlier == 0);
+                        now -> now.snapshot() != null
+                                && now.snapshot() > 2
+                                && now.findings().size() == expected);
+                assertThat(status.findings())
+                        .allSatisfy(finding -> assertThat(finding.code()).isEqualTo("snapshots-not-resumed"));
             }
         }
     }

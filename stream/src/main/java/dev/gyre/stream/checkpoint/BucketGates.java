@@ -31,6 +31,7 @@ final class BucketGates implements EntryGate {
 
     private final ControlState state;
     private final OpenStores stores;
+    private final FileCatalogue catalogue;
     private final Plan plan;
     private final LongSupplier clock;
     private final Runnable onChange;
@@ -44,12 +45,14 @@ final class BucketGates implements EntryGate {
     BucketGates(
             ControlState state,
             OpenStores stores,
+            FileCatalogue catalogue,
             Plan plan,
             LongSupplier clock,
             Runnable onChange,
             Consumer<? super PermanentFailure> onRefusal) {
         this.state = state;
         this.stores = stores;
+        this.catalogue = catalogue;
         this.plan = plan;
         this.clock = clock;
         this.onChange = onChange;
@@ -124,7 +127,8 @@ final class BucketGates implements EntryGate {
                 // A job that has stopped has no entry that would pass the gate, and so end the trouble.
                 .filter(trouble -> state.phase() != JobPhase.SUSPENDED && state.phase() != JobPhase.COMPLETE)
                 .map(JobProblem.SNAPSHOT_POINTER_BLOCKED::problem)
-                .or(() -> silence);
+                .or(() -> silence)
+                .or(catalogue::notice);
     }
 
     private Optional<String> silence() {

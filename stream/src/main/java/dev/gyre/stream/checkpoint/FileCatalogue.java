@@ -170,7 +170,7 @@ public final class FileCatalogue {
     }
 
     /** Returns a notice while the job's first generation runs beside snapshots that it has not resumed from. */
-    public Optional<Problem> notice() {
+    Optional<Problem> notice() {
         return otherSnapshots.filter(problem -> state.generation() == 1);
     }
 
@@ -321,7 +321,7 @@ public final class FileCatalogue {
 
         /** Clusters may share a folder, but it looks the same when a cluster has lost all its data folders. */
         private void reportOtherClusters(Set<String> listed) {
-            var found = listed.stream()
+            otherSnapshots = listed.stream()
                     .filter(object -> !isInBucket && state.origin().isEmpty())
                     .flatMap(object -> ObjectName.of(object).stream())
                     .flatMap(name -> name.cluster().stream())
@@ -332,10 +332,6 @@ public final class FileCatalogue {
                                     + "- in their names. This job has not resumed from them, but started without state."
                                     + " If that was not intended, stop it and put back the nodes' data folders. If that"
                                     + " cluster was discarded, delete its files"));
-            if (otherSnapshots.isEmpty()) {
-                found.ifPresent(problem -> log.warn("{}", problem));
-            }
-            otherSnapshots = found;
         }
 
         private boolean isStillInLast(String object) {

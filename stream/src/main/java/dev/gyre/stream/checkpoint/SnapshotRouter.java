@@ -90,7 +90,7 @@ public final class SnapshotRouter implements SnapshotStore {
         this.stores = new OpenStores(factory, home);
         this.catalogue = new FileCatalogue(state, this::running, this::ofLastSnapshot, node::nowNanos, onDamage);
         this.folderWatch = new FolderWatch(state, onDamage);
-        this.gates = new BucketGates(state, stores, plan, node::nowNanos, onChange, onRefusal);
+        this.gates = new BucketGates(state, stores, catalogue, plan, node::nowNanos, onChange, onRefusal);
     }
 
     /** Returns the gate through which the coordinator's entries have to pass. */

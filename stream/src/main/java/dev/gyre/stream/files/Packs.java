@@ -42,7 +42,7 @@ final class Packs {
     /** By the name of their chunk, the ranges that the files refer to. */
     private final Map<String, Range> ranges = new TreeMap<>();
 
-    private Map<String, ByteArrayOutputStream> read = Map.of();
+    private Map<String, ByteArrayOutputStream> read = new TreeMap<>();
 
     /** Creates a reader for all unpublished files of a writer. */
     Packs(String writer, List<StagedFile> files) {

@@ -554,7 +554,6 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         initialSavepoint.notice().ifPresent(notices::add);
         stores.notice().ifPresent(notices::add);
         stores.folderNotice().ifPresent(notices::add);
-        stores.catalogue().notice().ifPresent(notices::add);
         parts.damaged().notice().ifPresent(notices::add);
         // A host that keeps no health does not have it among its problems.
         snapshotWatch.notice().filter(overdue -> !notices.contains(overdue)).ifPresent(notices::add);
