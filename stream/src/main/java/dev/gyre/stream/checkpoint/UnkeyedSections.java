@@ -81,7 +81,7 @@ final class UnkeyedSections {
      * Moves the sections into a part, and returns where they are.
      *
      * @param withReferences whether to refer to all sections that are unchanged
-     * @param isUsable tells whether an object of the previous part may serve as a base
+     * @param isUsable returns whether an object of the previous part may serve as a base
      */
     Map<Section, WrittenPart.Other> writeTo(
             SnapshotPartWriter part, boolean withReferences, Predicate<String> isUsable) {

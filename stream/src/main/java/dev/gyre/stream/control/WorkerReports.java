@@ -33,7 +33,7 @@ final class WorkerReports {
     /** The time at which each worker's node last sent anything over its link to this node. */
     private final SortedMap<Integer, Long> trafficNanos = new TreeMap<>();
 
-    /** Tells whether this node has an open connection to a worker's. */
+    /** Returns whether this node has an open connection to the node of a worker. */
     IntPredicate isConnected = worker -> false;
 
     /** The incarnations that have sent a heartbeat but are not registered yet, by worker. */

@@ -37,7 +37,7 @@ public final class MetricsBoard {
     /**
      * Finds the workers that should report and do not. Their last rates are withdrawn, since they would look healthy.
      *
-     * @param isLost tells whether the job has given up on a worker, which then stays blocked until it returns
+     * @param isLost returns whether the job has declared a worker lost, which then stays blocked until it returns
      */
     synchronized void checkSilence(List<Integer> running, IntPredicate isLost, long nowNanos) {
         seenNanos.keySet().retainAll(running);
