@@ -88,6 +88,36 @@ class ProcessExamplesTest {
         }
     }
 
+    static final class Inactive implements ProcessFunction<String, Order, Instant> {
+        private static final long TIMEOUT_NANOS = Duration.ofMinutes(30).toNanos();
+        private static final StateSpec<State<Long>> DEADLINE = StateSpec.value("deadline");
+
+        @Override
+        public List<StateSpec<?>> states() {
+            return List.of(DEADLINE);
+        }
+
+        @Override
+        public void onRecord(Order order, ProcessContext<String, Instant> context) {
+            State<Long> deadline = context.state(DEADLINE);
+            if (deadline.get().isEmpty()) {
+                context.setTimer(context.time() + TIMEOUT_NANOS);
+            }
+            deadline.set(context.time() + TIMEOUT_NANOS);
+        }
+
+        @Override
+        public void onTimer(long time, ProcessContext<String, Instant> context) {
+            long deadline = context.state(DEADLINE).orElse(time);
+            if (deadline > time) {
+                context.setTimer(deadline);
+            } else {
+                context.emit(EventTime.instant(time));
+                context.state(DEADLINE).clear();
+            }
+        }
+    }
+
     static final class Total implements ProcessFunction<String, Order, Long> {
         private static final StateSpec<State<Long>> TOTAL = StateSpec.value("total");
 
@@ -167,5 +197,11 @@ class ProcessExamplesTest {
                 }))
                 .map(Order::id)
                 .containsExactly(2L, 3L, 4L);
+    }
+
+    @Test
+    void timeoutFollowsTheLastOrderOfEachSeries() throws InterruptedException {
+        assertThat(run((orders, flow) -> orders.byTime().process("inactive", new Inactive())))
+                .containsExactly(minute(50), minute(100));
     }
 }
