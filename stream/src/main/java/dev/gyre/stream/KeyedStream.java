@@ -94,6 +94,11 @@ public final class KeyedStream<K, T> {
         return exchanged;
     }
 
+    /** Returns this stream with an exchange of its own. It must not have been exchanged yet. */
+    KeyedStream<K, T> withOwnExchange() {
+        return new KeyedStream<>(graph, vertex, false, keyName, errors);
+    }
+
     Graph graph() {
         return graph;
     }

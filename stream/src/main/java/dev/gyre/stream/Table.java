@@ -3,14 +3,16 @@ package dev.gyre.stream;
 import dev.gyre.stream.api.Aggregate;
 import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.CoProcessFunction;
+import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.MapState;
 import dev.gyre.stream.api.ProcessFunction;
 import dev.gyre.stream.api.Retention;
+import dev.gyre.stream.api.Windows;
 import dev.gyre.stream.codec.Copies;
 import dev.gyre.stream.graph.EventTimeChecks;
-import dev.gyre.stream.graph.Graph;
 import dev.gyre.stream.graph.Operators;
 import dev.gyre.stream.graph.ProcessVertexBuilder;
+import dev.gyre.stream.graph.TimeOperators;
 import dev.gyre.stream.manifest.Declaration;
 import dev.gyre.stream.process.SilentChange;
 import dev.gyre.stream.table.ChangeStep;
@@ -19,7 +21,10 @@ import dev.gyre.stream.table.FinalAggregate;
 import dev.gyre.stream.table.FirstPerKey;
 import dev.gyre.stream.table.ForeignKeyJoin;
 import dev.gyre.stream.table.GroupChange;
+import dev.gyre.stream.table.GroupDelta;
+import dev.gyre.stream.table.GroupDeltas;
 import dev.gyre.stream.table.GroupFold;
+import dev.gyre.stream.table.IntervalEnds;
 import dev.gyre.stream.table.Ranking;
 import dev.gyre.stream.table.Retained;
 import dev.gyre.stream.table.RunningAggregate;
@@ -34,6 +39,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +74,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Table<K, V> {
     private static final String OTHER_ROWS = "the stored rows would not be those of the new program";
+    private static final Declaration GROUP_COUNT = Declaration.of("group count");
+    private static final Declaration GROUP_FOLD = Declaration.of("group fold");
 
     /** The name of the stateful operator whose rows this table has, or maps or filters. */
     private final String origin;
@@ -304,7 +312,6 @@ public final class Table<K, V> {
      */
     public <G> Grouped<G, V> groupBy(String name, Function<? super V, ? extends @Nullable G> group) {
         return new Grouped<>(
-                changes.graph(),
                 regroup("groupBy " + name, name, (key, change, out) -> GroupChange.split(key, change, group, out)));
     }
 
@@ -338,17 +345,52 @@ public final class Table<K, V> {
      * @param <V> the type of the rows
      */
     public static final class Grouped<G, V> {
-        private final Graph graph;
         private final Input<G, GroupChange<G, V>> rows;
 
-        private Grouped(Graph graph, Input<G, GroupChange<G, V>> rows) {
-            this.graph = graph;
+        private Grouped(Input<G, GroupChange<G, V>> rows) {
             this.rows = rows;
+        }
+
+        /**
+         * Prepares an aggregation whose rows change at most once in each interval of event time. The workers then combine the
+         * changes of a group before they exchange them, which is much faster if a group has many in an interval.
+         *
+         * <pre>{@code
+         * Table<String, Long> perCity = customers
+         *         .groupBy("city", Customer::city)
+         *         .every(Duration.ofSeconds(10))
+         *         .count("customers per city");
+         * }</pre>
+         *
+         * <p>The intervals are aligned like {@linkplain Windows#tumbling tumbling windows}. A change has the last nanosecond of
+         * its interval as its timestamp, and is emitted when the watermark reaches that, or earlier if the input is idle. At the
+         * end of each interval, the table is the same as without this call.
+         *
+         * <p>This call may be added to a job that has state. The interval cannot be changed or removed afterwards.
+         *
+         * @throws IllegalArgumentException if {@code interval} is not positive, or the table has no timestamps, or it has or is
+         *     derived from a {@linkplain Retention#silent silent retention}
+         * @since 0.4.0
+         */
+        public Periodic<G, V> every(Duration interval) {
+            if (!interval.isPositive()) {
+                throw new IllegalArgumentException("every(…): the interval must be positive, but was " + interval);
+            }
+            if (!rows.isOrdered) {
+                throw new IllegalArgumentException("every(…) measures its interval in event time, but the table has no"
+                        + " timestamps: assign them after each source that leads to it, or aggregate without every(…)");
+            }
+            if (rows.isSilent) {
+                throw new IllegalArgumentException(
+                        "every(…) would combine silent expiries with other changes, and so make"
+                                + " them visible: use Retention.of instead of Retention.silent, or aggregate without every(…)");
+            }
+            return new Periodic<>(rows, interval);
         }
 
         /** Returns a table of the number of rows in each group. */
         public Table<G, Long> count(String name) {
-            return fold(name, Declaration.of("group count"), 0L, (count, row) -> count + 1, (count, row) -> count - 1);
+            return rows.toTable(name, GROUP_COUNT, counting(rows, Optional.empty()));
         }
 
         /**
@@ -374,24 +416,9 @@ public final class Table<K, V> {
                 S initial,
                 BiFunction<? super S, ? super V, ? extends S> add,
                 BiFunction<? super S, ? super V, ? extends S> subtract) {
-            return fold(name, Declaration.of("group fold"), initial, add, subtract);
-        }
-
-        private <S> Table<G, S> fold(
-                String name,
-                Declaration declaration,
-                S initial,
-                BiFunction<? super S, ? super V, ? extends S> add,
-                BiFunction<? super S, ? super V, ? extends S> subtract) {
-            graph.whenTypesAreKnown(types -> {
-                if (Copies.of(initial, types).isEmpty()) {
-                    throw new IllegalArgumentException("the initial value of \"" + name + "\" is a "
-                            + initial.getClass().getTypeName() + ", which is mutable and cannot be copied: register the"
-                            + " class or a codec for it with flow.types(…)");
-                }
-            });
-            var function = new GroupFold<G, V, S>(initial, add, subtract, rows.copier());
-            return rows.toTable(name, declaration, function);
+            rows.requireCopyable(name, initial);
+            var function = new GroupFold<G, V, S>(initial, add, subtract, Optional.empty(), rows.copier());
+            return rows.toTable(name, GROUP_FOLD, function);
         }
 
         /**
@@ -429,6 +456,60 @@ public final class Table<K, V> {
             return rows.toTable(
                     name, declaration, new Ranking<G, V>(limit, score, isHighestFirst, rows.copier()::types));
         }
+    }
+
+    /**
+     * The rows of a table in groups that await an aggregation over intervals of time, as returned by {@link Grouped#every}.
+     *
+     * @param <G> the type of the groups' keys
+     * @param <V> the type of the rows
+     * @since 0.4.0
+     */
+    public static final class Periodic<G, V> {
+        private final Input<G, GroupChange<G, V>> rows;
+        private final Duration interval;
+
+        private Periodic(Input<G, GroupChange<G, V>> rows, Duration interval) {
+            this.rows = rows;
+            this.interval = interval;
+        }
+
+        /** Returns a table of the number of rows in each group. */
+        public Table<G, Long> count(String name) {
+            return rows.toCombinedTable(name, GROUP_COUNT, counting(rows, Optional.of(Long::sum)), interval);
+        }
+
+        /**
+         * Returns a table of an aggregate of each group's rows, as {@link Grouped#fold} does.
+         *
+         * <pre>{@code
+         * Table<String, Long> owed = openOrders
+         *         .groupBy("customer", Order::customer)
+         *         .every(Duration.ofSeconds(10))
+         *         .fold("owed", 0L, (sum, order) -> sum + order.cents(), (sum, order) -> sum - order.cents(), Long::sum);
+         * }</pre>
+         *
+         * <p>Each worker adds and subtracts its rows of an interval starting from {@code initial}, and the result is merged
+         * into the group's aggregate. The aggregate must therefore behave like a sum: {@code initial} is its zero, and it may
+         * become negative. A map of counts qualifies, but a set does not. The job fails if the first rows show otherwise.
+         *
+         * @param merge returns the sum of two aggregates, and may modify the first
+         * @throws IllegalArgumentException from {@link Job#named}, if {@code initial} is mutable and cannot be copied
+         */
+        public <S> Table<G, S> fold(
+                String name,
+                S initial,
+                BiFunction<? super S, ? super V, ? extends S> add,
+                BiFunction<? super S, ? super V, ? extends S> subtract,
+                BinaryOperator<S> merge) {
+            rows.requireCopyable(name, initial);
+            var function = new GroupFold<G, V, S>(initial, add, subtract, Optional.of(merge), rows.copier());
+            return rows.toCombinedTable(name, GROUP_FOLD, function, interval);
+        }
+    }
+
+    private static <G, V> GroupFold<G, V, Long> counting(Input<G, ?> rows, Optional<BinaryOperator<Long>> merge) {
+        return new GroupFold<>(0L, (count, row) -> count + 1, (count, row) -> count - 1, merge, rows.copier());
     }
 
     /**
@@ -545,15 +626,40 @@ public final class Table<K, V> {
         }
 
         /** Adds a function that emits the changes of a table, and returns that table. */
-        <V> Table<K, V> toTable(String name, Declaration declaration, ProcessFunction<K, T, Change<V>> function) {
+        <V> Table<K, V> toTable(
+                String name, Declaration declaration, ProcessFunction<K, ? super T, Change<V>> function) {
             boolean expiresSilently =
                     records.retention().filter(Retention::isSilent).isPresent();
             return new Table<>(name, processRetained(name, declaration, function), isSilent || expiresSilently);
         }
 
+        /** Adds a fold whose input, which consists of {@link GroupChange}s, is combined before an exchange of its own. */
+        <V, S> Table<K, S> toCombinedTable(
+                String name, Declaration declaration, GroupFold<K, V, S> fold, Duration interval) {
+            records.graph().registerType(GroupDelta.class);
+            long nanos = EventTime.nanos(interval);
+            var combiner = TimeOperators.combiner(new Windows.Aligned(nanos, nanos), new GroupDeltas<>(name, fold));
+            var builder = new ProcessVertexBuilder(name, fold)
+                    .declaredAs(declare("table", declaration)
+                            .fixed(Declaration.INTERVAL, interval, Declaration.OTHER_INTERVAL))
+                    .ordered(true)
+                    .combinedBy((site, exchange) -> combiner.create(site, new IntervalEnds(nanos, exchange)));
+            return new Table<>(name, TimeOrdered.<K, Object>add(builder, List.of(records.withOwnExchange())), false);
+        }
+
+        void requireCopyable(String name, Object initial) {
+            records.graph().whenTypesAreKnown(types -> {
+                if (Copies.of(initial, types).isEmpty()) {
+                    throw new IllegalArgumentException("the initial value of \"" + name + "\" is a "
+                            + initial.getClass().getTypeName() + ", which is mutable and cannot be copied: register the"
+                            + " class or a codec for it with flow.types(…)");
+                }
+            });
+        }
+
         /** Adds a function whose keys expire if the records have a retention. */
         private <O> KeyedStream<K, O> processRetained(
-                String name, Declaration declaration, ProcessFunction<K, T, O> function) {
+                String name, Declaration declaration, ProcessFunction<K, ? super T, O> function) {
             var retention = records.retention();
             return new Input<>(records.withoutRetention(), isOrdered, table, isSilent)
                     .process(
@@ -562,7 +668,7 @@ public final class Table<K, V> {
                             retention.isPresent() ? new Retained<>(function, retention.get()) : function);
         }
 
-        <O> KeyedStream<K, O> process(String name, Declaration declaration, ProcessFunction<K, T, O> function) {
+        <O> KeyedStream<K, O> process(String name, Declaration declaration, ProcessFunction<K, ? super T, O> function) {
             var builder = new ProcessVertexBuilder(name, function).declaredAs(declare("table", declaration));
             return TimeOrdered.add(builder.ordered(isOrdered).passingSilence(isSilent), List.of(records));
         }

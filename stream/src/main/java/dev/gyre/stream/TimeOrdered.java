@@ -252,6 +252,10 @@ public final class TimeOrdered<K, T> {
         return left.derive(TimeOperators.onTime(left.graph(), all));
     }
 
+    TimeOrdered<K, T> withOwnExchange() {
+        return new TimeOrdered<>(stream.withOwnExchange(), settings, lateHandler, retention);
+    }
+
     private void divertLate(Vertex all, int side) {
         lateHandler.ifPresent(
                 handler -> handler.accept(stream.derive(TimeOperators.tooLate(stream.graph(), all, side))));

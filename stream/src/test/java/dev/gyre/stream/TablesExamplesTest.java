@@ -142,6 +142,33 @@ class TablesExamplesTest {
     }
 
     @Test
+    void periodicAggregationsEmitOneResultForEachInterval() throws InterruptedException {
+        assertThat(run(flow -> {
+                    var openOrders = openOrders(flow);
+                    Table<String, Long> owed = openOrders
+                            .groupBy("customer", Order::customer)
+                            .every(Duration.ofSeconds(10))
+                            .fold(
+                                    "owed",
+                                    0L,
+                                    (sum, order) -> sum + order.cents(),
+                                    (sum, order) -> sum - order.cents(),
+                                    Long::sum);
+                    return owed.changes().map(change -> "owes " + change.row()).values();
+                }))
+                .containsExactly("owes 100", "owes 350", "owes 250");
+        assertThat(run(flow -> {
+                    var customers = customers(flow);
+                    Table<String, Long> perCity = customers
+                            .groupBy("city", Customer::city)
+                            .every(Duration.ofSeconds(10))
+                            .count("customers per city");
+                    return perCity.changes().entries().map(city -> city.key() + ": " + city.value());
+                }))
+                .containsExactlyInAnyOrder("Oslo: +2", "Oslo: 2 -> 1", "Rome: +1");
+    }
+
+    @Test
     void openOrderFollowsItsCustomer() throws InterruptedException {
         assertThat(run(flow -> {
                     var customers = customers(flow);

@@ -29,7 +29,7 @@ final class Comparison {
     }
 
     void printHeader() {
-        out.printf("%-7s %11s", "", "records");
+        out.printf("%-8s %11s", "", "records");
         contenders.forEach(
                 contender -> out.printf(" %13s %7s %6s %6s", contender + ", 1/s", "seconds", "finish", "CPU s"));
         out.println(contenders.size() > 1 ? "   ratio" : "");
@@ -69,7 +69,7 @@ final class Comparison {
         var phases = results.values().stream()
                 .map(result -> result.phases().get(index))
                 .toList();
-        out.printf("%-7s %,11d", phases.getFirst().name(), phases.getFirst().records());
+        out.printf("%-8s %,11d", phases.getFirst().name(), phases.getFirst().records());
         for (var result : results.values()) {
             var phase = result.phases().get(index);
             var finish = isLast ? "%.1f".formatted(result.finishSeconds()) : "";

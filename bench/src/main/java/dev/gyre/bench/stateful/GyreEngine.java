@@ -42,8 +42,9 @@ record GyreEngine(Setup setup) implements Engine {
     }
 
     @Override
-    public void runTables(Input<ShopEvent> events, Storage storage, Path data) throws InterruptedException {
-        var job = SalesJob.of(new InputSource<>(events, setup.workers()), TALLY);
+    public void runTables(Input<ShopEvent> events, Storage storage, boolean isCombined, Path data)
+            throws InterruptedException {
+        var job = SalesJob.of(new InputSource<>(events, setup.workers()), TALLY, isCombined);
         run(storage == Storage.ROCKSDB ? inRocksDb(job, data) : job, data);
     }
 

@@ -151,11 +151,12 @@ public final class StatefulBench extends AbstractBenchCommand {
     private boolean compareTables(Scratch scratch) throws IOException, InterruptedException {
         var large = new Shop(ACCOUNTS, HEAP_FACTOR * tableEvents);
         System.out.printf("%nTables on a heap of %s%n", nexmarkHeap);
-        boolean isCorrect =
-                compare(Part.TABLES, List.of(new Workload.Tables(large, Storage.HEAP)), nexmarkHeap, scratch);
+        List<Workload> onHeap = List.of(
+                new Workload.Tables(large, Storage.HEAP, false), new Workload.Tables(large, Storage.HEAP, true));
+        boolean isCorrect = compare(Part.TABLES, onHeap, nexmarkHeap, scratch);
         isCorrect &= measurePlainLoop(large);
         System.out.printf("%nTables in RocksDB with %d MiB, and a heap of %s%n", nativeMib, diskHeap);
-        var onDisk = new Workload.Tables(new Shop(ACCOUNTS, tableEvents), Storage.ROCKSDB);
+        var onDisk = new Workload.Tables(new Shop(ACCOUNTS, tableEvents), Storage.ROCKSDB, false);
         return compare(Part.TABLES, List.of(onDisk), diskHeap, scratch) && isCorrect;
     }
 

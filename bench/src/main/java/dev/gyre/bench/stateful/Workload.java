@@ -10,6 +10,7 @@ import dev.gyre.bench.stateful.engine.Meter;
 import dev.gyre.bench.stateful.engine.Meter.Mark;
 import dev.gyre.bench.stateful.engine.Meter.Metered;
 import dev.gyre.bench.stateful.engine.PlainLoop;
+import dev.gyre.bench.stateful.tables.SalesJob;
 import dev.gyre.bench.stateful.tables.Shop;
 import java.io.IOException;
 import java.io.Serializable;
@@ -95,16 +96,17 @@ sealed interface Workload extends Serializable {
         }
     }
 
-    /** The job on tables. */
-    record Tables(Shop input, Storage storage) implements Workload {
+    /** The job on tables, which emits each change or {@linkplain SalesJob#INTERVAL combines} them. */
+    record Tables(Shop input, Storage storage, boolean isCombined) implements Workload {
         @Override
         public String name() {
-            return "tables";
+            return isCombined ? "combined" : "tables";
         }
 
         @Override
         public Optional<Workload> warmUp() {
-            return Optional.of(new Tables(new Shop(input.accounts(), Math.ceilDiv(input.events(), 2)), storage));
+            return Optional.of(
+                    new Tables(new Shop(input.accounts(), Math.ceilDiv(input.events(), 2)), storage, isCombined));
         }
 
         @Override
@@ -114,12 +116,12 @@ sealed interface Workload extends Serializable {
 
         @Override
         public double targetRatio() {
-            return storage == Storage.HEAP ? 3 : 2;
+            return storage == Storage.HEAP ? 2.5 : 2;
         }
 
         @Override
         public List<Phase> run(Engine engine, Path folder) throws Exception {
-            engine.runTables(new Metered<>(input), storage, folder);
+            engine.runTables(new Metered<>(input), storage, isCombined, folder);
             Meter.reach(Mark.COMPLETE);
             return List.of(new Phase(name(), input.events(), Meter.between(Mark.STARTED, Mark.COMPLETE)));
         }

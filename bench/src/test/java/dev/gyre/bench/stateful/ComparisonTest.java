@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ComparisonTest {
     private static final Workload QUERY = new Workload.Nexmark(Query.Q18, 100);
@@ -51,9 +53,10 @@ class ComparisonTest {
         assertThat(passes(QUERY, digest("a"))).isFalse();
     }
 
-    @Test
-    void theJobOnTablesEqualsThePlainLoop(@TempDir Path folder) throws Exception {
-        var workload = new Workload.Tables(new Shop(500, 30_000), Engine.Storage.HEAP);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theJobOnTablesEqualsThePlainLoop(boolean isCombined, @TempDir Path folder) throws Exception {
+        var workload = new Workload.Tables(new Shop(500, 30_000), Engine.Storage.HEAP, isCombined);
         var expected = workload.expected().orElseThrow();
         assertThat(expected.rows()).isGreaterThan(5_000);
 

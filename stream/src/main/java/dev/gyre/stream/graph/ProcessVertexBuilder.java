@@ -17,6 +17,7 @@ import dev.gyre.stream.process.SilentChange;
 import dev.gyre.stream.state.TypeCheck;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Adds the operator for a process function to a graph, and declares what its state depends on. */
@@ -30,6 +31,7 @@ public final class ProcessVertexBuilder {
     private boolean passesSilence;
     private boolean allowsIdleTimers = true;
     private Declaration declaration = Declaration.of("process function");
+    private Optional<Vertex.OperatorFactory> combiner = Optional.empty();
 
     /** Creates an operator for a function that only one worker uses. */
     @FunctionalInterface
@@ -78,6 +80,12 @@ public final class ProcessVertexBuilder {
         return this;
     }
 
+    /** Sets the buffer that precedes the exchange of the only input. The exchange must have no other consumer. */
+    public ProcessVertexBuilder combinedBy(Vertex.OperatorFactory buffer) {
+        combiner = Optional.of(buffer);
+        return this;
+    }
+
     /** Sets whether the consequences of a {@link SilentChange} are wrapped too. */
     public ProcessVertexBuilder passingSilence(boolean passes) {
         passesSilence = passes;
@@ -94,7 +102,8 @@ public final class ProcessVertexBuilder {
         var factory =
                 new SpecialisedFactory(operatorClass(), declare(graph), FunctionCopies.of(function), GROUPS, BACKEND);
         if (inputs.size() == 1) {
-            return withoutFailures(graph, graph.stateful(name, factory, inputs.getFirst()));
+            var operators = combiner.isEmpty() ? factory : new Vertex.CombiningFactory(factory, combiner.get());
+            return withoutFailures(graph, graph.stateful(name, operators, inputs.getFirst()));
         }
         Vertex.PortsFactory ports = (site, next) -> {
             var operator = (ProcessOperator) factory.create(site, next);

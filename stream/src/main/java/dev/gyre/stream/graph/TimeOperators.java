@@ -77,7 +77,13 @@ public final class TimeOperators {
         var operators = new SpecialisedFactory(AlignedWindows.class, settings, even, aggregates, GROUPS, BACKEND);
         return settings.keepsLate()
                 ? operators
-                : new Vertex.CombiningFactory(operators, new SpecialisedFactory(Combiner.class, windows, aggregates));
+                : new Vertex.CombiningFactory(
+                        operators, new SpecialisedFactory(Combiner.class, windows, aggregates, true));
+    }
+
+    /** Returns a factory for a {@link Combiner} that never bypasses itself. */
+    public static OperatorFactory combiner(Windows.Aligned windows, Aggregate<?, ?, ?> aggregate) {
+        return new SpecialisedFactory(Combiner.class, windows, FunctionCopies.of(aggregate), false);
     }
 
     /** Returns a factory for a {@link WindowJoin}. */

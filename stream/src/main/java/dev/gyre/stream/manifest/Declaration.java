@@ -28,6 +28,12 @@ public record Declaration(String kind, List<Parameter> parameters) {
     /** The map of a broadcast, as one function reads it. */
     public static final Declaration BROADCAST = of("broadcast state");
 
+    /** The name of the parameter for the interval over which a table's changes are combined. It may be added, but not removed. */
+    public static final String INTERVAL = "interval of every";
+
+    /** The harm of changing or removing the {@link #INTERVAL}. */
+    public static final String OTHER_INTERVAL = "its stored changes are combined over that interval";
+
     /** How a parameter may change while there is stored state. */
     public enum Rule {
         /** It may not change. */

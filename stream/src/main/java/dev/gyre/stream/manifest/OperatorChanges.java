@@ -69,6 +69,13 @@ final class OperatorChanges {
                 compare(parameter, value);
             }
         }
+        var interval = former.parameters().get(Declaration.INTERVAL);
+        if (interval != null && !current.parameters().containsKey(Declaration.INTERVAL)) {
+            refuse(
+                    OperatorProblem.OPERATOR_PARAMETER_CHANGED,
+                    differs(Declaration.INTERVAL, "none", interval),
+                    Declaration.OTHER_INTERVAL);
+        }
         if (!former.inputs().equals(current.inputs())) {
             compareInputs(former, current);
         }

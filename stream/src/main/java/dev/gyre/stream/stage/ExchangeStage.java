@@ -180,7 +180,7 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
     /** Processes one item or a part of one, if there is one and the chain has room. Returns whether it did. */
     public boolean step(LongSupplier clock) {
         backpressured.set(!chain.isReady(), clock);
-        return !backpressured.holds() && processNext(clock);
+        return !backpressured.holds() && NonInlinedCall.get(() -> processNext(clock));
     }
 
     /** Processes one item or a part of one, whether or not the chain has room. Returns false if there is none. */

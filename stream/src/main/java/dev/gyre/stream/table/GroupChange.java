@@ -1,6 +1,7 @@
 package dev.gyre.stream.table;
 
 import dev.gyre.stream.api.Change;
+import dev.gyre.stream.exchange.KeyHash;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -11,7 +12,17 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key the key of the row in its table
  */
-public record GroupChange<G, V>(G group, Object key, Change<V> change) {
+public record GroupChange<G, V>(G group, Object key, Change<V> change) implements GroupUpdate {
+    /** Returns 1 if the row enters the group, -1 if it leaves, and otherwise 0. */
+    int rows() {
+        return change.isInsert() ? 1 : change.isDelete() ? -1 : 0;
+    }
+
+    /** Returns the amount by which this changes the sum of the hashes of the keys in the group. */
+    long hashes() {
+        return rows() == 0 ? 0 : (long) rows() * KeyHash.of(key);
+    }
+
     /**
      * Emits a change for its group or, if the row moves, a deletion for the old group and an insertion for the new.
      *

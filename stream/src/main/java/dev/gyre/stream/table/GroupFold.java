@@ -4,19 +4,24 @@ import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.ProcessContext;
 import dev.gyre.stream.api.State;
 import dev.gyre.stream.api.StateSpec;
-import dev.gyre.stream.exchange.KeyHash;
 import dev.gyre.stream.process.OperatorContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.BinaryOperator;
 
-/** Maintains an aggregate of the rows of each group, by adding the rows that enter and subtracting those that leave. */
+/**
+ * Maintains an aggregate of the rows of each group, by adding the rows that enter and subtracting those that leave.
+ *
+ * @param merge is present if the changes are {@linkplain GroupDeltas combined} into one for each interval of time
+ */
 public record GroupFold<G, V, S>(
         S initial,
         BiFunction<? super S, ? super V, ? extends S> add,
         BiFunction<? super S, ? super V, ? extends S> subtract,
+        Optional<BinaryOperator<S>> merge,
         ValueCopier copier)
-        implements TableFunction<G, GroupChange<G, V>, S> {
+        implements TableFunction<G, GroupUpdate, S> {
     private static final StateSpec<State<Long>> SIZE = StateSpec.value("size");
 
     /**
@@ -30,27 +35,44 @@ public record GroupFold<G, V, S>(
         return List.of(Rows.ROW, SIZE, CHECKSUM);
     }
 
+    /** Idleness releases an interval before its end, so further changes of that interval are to be expected. */
     @Override
-    public void onRecords(List<GroupChange<G, V>> records, ProcessContext<G, Change<S>> context) {
+    public boolean toleratesOvertaking(int side) {
+        return merge.isPresent();
+    }
+
+    /** Returns an aggregate after a change of one of its rows. It may be modified in place. */
+    @SuppressWarnings("unchecked") // the changes are of the grouped table
+    S apply(S aggregate, GroupChange<?, ?> update) {
+        var change = (Change<V>) update.change();
+        S rest = change.isInsert()
+                ? aggregate
+                : subtract.apply(aggregate, change.before().orElseThrow());
+        return change.isDelete() ? rest : add.apply(rest, change.row());
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // a delta has an aggregate of this fold
+    public void onRecords(List<GroupUpdate> records, ProcessContext<G, Change<S>> context) {
         var size = context.state(SIZE);
-        long rows = size.orElse(0L);
+        long rowsBefore = size.orElse(0L);
+        long rows = rowsBefore;
         boolean wasEmpty = rows == 0;
         boolean hasUnknownRow = false;
         long hashes = 0;
+        var before = Rows.current(context);
         // The functions may work in place, but the current row has been emitted and is the next change's "before".
-        S aggregate = copier.copy(Rows.current(context).orElse(initial));
+        S aggregate = copier.copy(before.orElse(initial));
         for (var record : records) {
-            var change = record.change();
-            if (!change.isInsert()) {
-                aggregate = subtract.apply(aggregate, change.before().orElseThrow());
-                hasUnknownRow |= --rows < 0;
-            }
-            if (!change.isDelete()) {
-                aggregate = add.apply(aggregate, change.row());
-                rows++;
-            }
-            if (change.isInsert() || change.isDelete()) {
-                hashes += (change.isInsert() ? 1L : -1L) * KeyHash.of(record.key());
+            if (record instanceof GroupChange<?, ?> change) {
+                aggregate = apply(aggregate, change);
+                hasUnknownRow |= rows <= 0 && !change.change().isInsert();
+                rows += change.rows();
+                hashes += change.hashes();
+            } else if (record instanceof GroupDelta delta) {
+                aggregate = merge.orElseThrow().apply(aggregate, (S) delta.aggregate());
+                rows += delta.rows();
+                hashes += delta.hashes();
             }
         }
         if (rows < 0) {
@@ -69,7 +91,9 @@ public record GroupFold<G, V, S>(
         if (hasUnknownRow) {
             OperatorContext.of(context).reportUnknownRow();
         }
-        Rows.store(rows == 0 ? Optional.empty() : Optional.of(rows), size);
-        Rows.publish(rows == 0 ? Optional.empty() : Rows.of(aggregate), context);
+        if (rows != rowsBefore) {
+            Rows.store(rows == 0 ? Optional.empty() : Optional.of(rows), size);
+        }
+        Rows.publish(before, rows == 0 ? Optional.empty() : Rows.of(aggregate), context);
     }
 }

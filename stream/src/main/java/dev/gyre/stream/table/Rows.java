@@ -23,10 +23,13 @@ final class Rows {
 
     /** Replaces or deletes the row of the current key, and emits the change unless the row stays the same. */
     static <V> void publish(Optional<V> row, ProcessContext<?, Change<V>> context) {
-        State<V> state = state(context);
-        var before = state.get();
+        publish(current(context), row, context);
+    }
+
+    /** Like {@link #publish(Optional, ProcessContext)}, for a caller that has read the current row. */
+    static <V> void publish(Optional<V> before, Optional<V> row, ProcessContext<?, Change<V>> context) {
         if (!before.equals(row)) {
-            store(row, state);
+            store(row, state(context));
             emit(new Change<>(before, row), context);
         }
     }

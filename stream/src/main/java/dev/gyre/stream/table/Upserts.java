@@ -57,11 +57,12 @@ public record Upserts<K, T, V>(Function<? super T, Optional<V>> toRow, boolean f
             }
             operator.reportOvertaken(); // by a record from the future, which must not freeze the row
         }
-        if (forgetsDeletions && previous.isPresent() && Rows.current(context).isEmpty()) {
+        var before = Rows.current(context);
+        if (forgetsDeletions && previous.isPresent() && before.isEmpty()) {
             context.cancelTimer(forgottenAt(previous.get()));
         }
         var row = toRow.apply(records.getLast());
-        Rows.publish(row, context);
+        Rows.publish(before, row, context);
         version.set(time);
         if (forgetsDeletions && row.isEmpty()) {
             context.setTimer(forgottenAt(time));

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * that the watermark has already passed is forwarded unchanged, for the window operator to decide on.
  *
  * <p>If few records share a key and window, pre-aggregation is wasted work. The combiner measures the ratio whenever it
- * sends, and bypasses itself for a while if the ratio is poor.
+ * sends, and may bypass itself for a while if the ratio is poor.
  */
 public final class Combiner extends PreExchangeBuffer {
     /** The most keys that are buffered in all windows together, which amounts to a few megabytes. */
@@ -54,6 +54,7 @@ public final class Combiner extends PreExchangeBuffer {
     private final Aggregate<Object, Object, Object> aggregate;
     private final Aggregates.@Nullable LongSum<Object> longSum;
     private final long size;
+    private final boolean mayBypass;
     /** Records of the {@link #latest} window that are not yet in its sums, each as key, hash and amount. */
     private final long[] gathered = new long[GATHERED * WIDTH];
 
@@ -112,10 +113,16 @@ public final class Combiner extends PreExchangeBuffer {
         }
     }
 
-    /** Creates a combiner with the same windows and aggregate as the window operator after the exchange. */
+    /**
+     * Creates a combiner with the same windows and aggregate as the operator after the exchange.
+     *
+     * @param mayBypass false if that operator would have to store each record until its window ends
+     */
     @SuppressWarnings("unchecked") // both interfaces of the aggregate take the same records
-    public Combiner(Windows.Aligned windows, Aggregate<Object, Object, Object> aggregate, Operator next) {
+    public Combiner(
+            Windows.Aligned windows, Aggregate<Object, Object, Object> aggregate, boolean mayBypass, Operator next) {
         super(next);
+        this.mayBypass = mayBypass;
         this.aggregate = aggregate;
         this.longSum = (Aggregate<?, ?, ?>) aggregate instanceof Aggregates.LongSum<?> numbers
                 ? (Aggregates.LongSum<Object>) numbers
@@ -315,7 +322,7 @@ public final class Combiner extends PreExchangeBuffer {
         if (sent > 0) {
             keys -= sent;
             latest = new Pane(Long.MAX_VALUE, Long.MIN_VALUE);
-            if (sent >= MIN_KEYS_TO_JUDGE && records < (long) sent * MIN_RECORDS_PER_KEY) {
+            if (mayBypass && sent >= MIN_KEYS_TO_JUDGE && records < (long) sent * MIN_RECORDS_PER_KEY) {
                 bypassRemaining = BYPASS_RECORDS;
                 flush(); // forwarded records must not overtake buffered ones
             }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 /** Pre-aggregation before an exchange: the partial results, when they are sent, and when the combiner is bypassed. */
 class CombinerTest {
     private final Recorder out = new Recorder();
-    private final Combiner combiner = new Combiner(new Windows.Aligned(10, 10), sum(), out);
+    private final Combiner combiner = new Combiner(new Windows.Aligned(10, 10), sum(), true, out);
 
     @SuppressWarnings("unchecked")
     private static Aggregate<Object, Object, Object> sum() {
@@ -131,7 +131,7 @@ class CombinerTest {
         var end = new Recorder();
         for (long seed = 1; seed <= 200; seed++) {
             var random = new Random(seed);
-            var counter = new Combiner(new Windows.Aligned(10, 10), count(), end);
+            var counter = new Combiner(new Windows.Aligned(10, 10), count(), true, end);
             var expected = new TreeMap<String, Long>();
             int strangers = (int) (seed % 4) * 10;
             for (int i = 0; i < 300; i++) {
@@ -159,7 +159,7 @@ class CombinerTest {
     @Test
     void boundAppliesToLongKeysToo() {
         var end = new Recorder();
-        var counter = new Combiner(new Windows.Aligned(10, 10), count(), end);
+        var counter = new Combiner(new Windows.Aligned(10, 10), count(), true, end);
         long keys = 1 << 16;
         for (long key = 0; key < keys; key++) {
             assertThat(end.out).isEmpty();
@@ -171,7 +171,7 @@ class CombinerTest {
     @Test
     void theBoundIsForAllWindowsTogether() {
         var end = new Recorder();
-        var counter = new Combiner(new Windows.Aligned(10, 10), count(), end);
+        var counter = new Combiner(new Windows.Aligned(10, 10), count(), true, end);
         int records = 0;
         for (int window = 0; window < 700; window++) {
             for (long key = 0; key < 100; key++) {
@@ -185,7 +185,7 @@ class CombinerTest {
     @Test
     void recordThatStartsTheBypassFollowsTheBufferedOnes() {
         var end = new Recorder();
-        var counter = new Combiner(new Windows.Aligned(10, 10), count(), end);
+        var counter = new Combiner(new Windows.Aligned(10, 10), count(), true, end);
         // One record more than keys: so the last key of the bound is gathered with others, and not counted yet.
         counter.record(0L, KeyHash.of(0L), 0L, 0);
         for (long key = 0; key < 1 << 16; key++) {

@@ -43,7 +43,8 @@ public interface Engine {
     /**
      * Runs the job on tables.
      *
+     * @param isCombined whether the changes of the totals are combined before their exchange
      * @param data an empty folder for the state and its snapshots
      */
-    void runTables(Input<ShopEvent> events, Storage storage, Path data) throws Exception;
+    void runTables(Input<ShopEvent> events, Storage storage, boolean isCombined, Path data) throws Exception;
 }

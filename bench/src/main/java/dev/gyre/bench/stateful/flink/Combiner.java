@@ -14,18 +14,19 @@ import org.apache.flink.streaming.runtime.streamrecord.StreamRecord;
  * Reduces the records of a key and a slice of time before an exchange, as Gyre does for tumbling windows. It emits a
  * slice when the watermark ends it, and all slices before a checkpoint, so that it has no state.
  *
+ * @param <K> the key type
  * @param <T> the record type
  */
 @SuppressWarnings("serial") // its maps are empty when Flink serializes it
-final class Combiner<T> extends AbstractStreamOperator<T> implements OneInputStreamOperator<T, T> {
+final class Combiner<K, T> extends AbstractStreamOperator<T> implements OneInputStreamOperator<T, T> {
     private final long sliceMillis;
-    private final KeySelector<T, Long> key;
+    private final KeySelector<T, K> key;
     private final ReduceFunction<T> reduce;
 
     /** The records by the last millisecond of their slice, and by key. */
-    private final Map<Long, Map<Long, T>> slices = new HashMap<>();
+    private final Map<Long, Map<K, T>> slices = new HashMap<>();
 
-    Combiner(Duration slice, KeySelector<T, Long> key, ReduceFunction<T> reduce) {
+    Combiner(Duration slice, KeySelector<T, K> key, ReduceFunction<T> reduce) {
         sliceMillis = slice.toMillis();
         this.key = key;
         this.reduce = reduce;

@@ -49,10 +49,10 @@ public record FlinkEngine(Setup setup) implements Engine {
     }
 
     @Override
-    public void runTables(Input<ShopEvent> events, Storage storage, Path data) throws Exception {
+    public void runTables(Input<ShopEvent> events, Storage storage, boolean isCombined, Path data) throws Exception {
         var configuration = storage == Storage.ROCKSDB ? inRocksDb(data) : onHeap(data);
         var environment = StreamExecutionEnvironment.createLocalEnvironment(setup.workers(), configuration);
-        FlinkSalesJob.addTo(environment, events);
+        FlinkSalesJob.addTo(environment, events, isCombined);
         environment.execute("tables");
     }
 

@@ -298,7 +298,8 @@ record FlinkQueries(StreamExecutionEnvironment environment, Input<Event> input) 
 
     /** Returns the leading rows of each tumbling window. */
     private static <T> DataStream<T> leaders(DataStream<Leaders<T>> rows, Duration size) {
-        return rows.transform("leaders", rows.getType(), new Combiner<Leaders<T>>(size, row -> 0L, Leaders::merge))
+        return rows.transform(
+                        "leaders", rows.getType(), new Combiner<Long, Leaders<T>>(size, row -> 0L, Leaders::merge))
                 .keyBy(row -> 0L, Types.LONG)
                 .window(TumblingEventTimeWindows.of(size))
                 .reduce(Leaders::merge)

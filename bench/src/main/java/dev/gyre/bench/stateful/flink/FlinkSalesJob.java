@@ -6,6 +6,7 @@ import static dev.gyre.bench.stateful.flink.Codecs.writeTexts;
 
 import dev.gyre.bench.Input;
 import dev.gyre.bench.stateful.flink.FlinkInput.Time;
+import dev.gyre.bench.stateful.tables.SalesJob;
 import dev.gyre.bench.stateful.tables.Shop;
 import dev.gyre.bench.stateful.tables.ShopEvent;
 import dev.gyre.bench.stateful.tables.ShopEvent.Market;
@@ -42,7 +43,11 @@ final class FlinkSalesJob {
     private record Version(Market market, long cents, long time) {}
 
     /** An amount to add to a market's totals. */
-    private record Delta(Market market, long orders, long cents) {}
+    private record Delta(Market market, long orders, long cents) {
+        Delta plus(Delta other) {
+            return new Delta(market, orders + other.orders, cents + other.cents);
+        }
+    }
 
     private static final Codec<ShopEvent> EVENT = new Codec<>(
             ShopEvent.class,
@@ -116,15 +121,19 @@ final class FlinkSalesJob {
 
     private FlinkSalesJob() {}
 
-    static void addTo(StreamExecutionEnvironment environment, Input<ShopEvent> events) {
+    static void addTo(StreamExecutionEnvironment environment, Input<ShopEvent> events, boolean isCombined) {
         var source = new FlinkInput<>(events, new Time<ShopEvent>(ShopEvent::time, Shop.OUT_OF_ORDERNESS));
-        environment
+        var deltas = environment
                 .fromSource(source, WatermarkStrategy.noWatermarks(), "events", EVENT.type())
                 .keyBy(ShopEvent::account, Types.STRING)
                 .process(new JoinRegion(), SALE.type())
                 .keyBy(Sale::order, Types.STRING)
-                .process(new KeepLastVersion(), DELTA.type())
-                .keyBy(Delta::market, MARKET.type())
+                .process(new KeepLastVersion(), DELTA.type());
+        if (isCombined) {
+            var combiner = new Combiner<Market, Delta>(SalesJob.INTERVAL, Delta::market, Delta::plus);
+            deltas = deltas.transform("combine", DELTA.type(), combiner);
+        }
+        deltas.keyBy(Delta::market, MARKET.type())
                 .process(new Sum(), Codec.chained())
                 .sinkTo(new TallySink<>());
     }
@@ -212,10 +221,13 @@ final class FlinkSalesJob {
             state.update(totals);
             var before = new MarketTotals(delta.market(), old);
             var after = new MarketTotals(delta.market(), totals);
-            if (old.orders() == 0) {
+            if (old.equals(totals)) {
+                return;
+            }
+            if (old.equals(Totals.NONE)) {
                 out.collect(Change.insert(after));
             } else {
-                out.collect(totals.orders() == 0 ? Change.delete(before) : Change.update(before, after));
+                out.collect(totals.equals(Totals.NONE) ? Change.delete(before) : Change.update(before, after));
             }
         }
     }

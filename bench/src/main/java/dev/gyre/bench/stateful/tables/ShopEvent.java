@@ -37,6 +37,10 @@ public sealed interface ShopEvent {
         public Totals minus(Sale sale) {
             return new Totals(orders - 1, cents - sale.cents());
         }
+
+        public Totals merge(Totals other) {
+            return new Totals(orders + other.orders, cents + other.cents);
+        }
     }
 
     /** A row of the result. A market without orders has none. */
