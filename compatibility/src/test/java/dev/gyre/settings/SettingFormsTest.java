@@ -198,7 +198,7 @@ class SettingFormsTest {
                         Setting.JOB_WORKERS,
                         Setting.JOB_SNAPSHOT_INTERVAL));
         if (kind == Kind.CLUSTER_JOB) {
-            assertThat(effective.remove(Setting.RAFT_ELECTION_TIMEOUT)).isEqualTo(new Effective("1s", "default"));
+            assertThat(effective.remove(Setting.RAFT_ELECTION_TIMEOUT)).isEqualTo(new Effective("2s", "default"));
             assertThat(effective.remove(Setting.RAFT_HEARTBEAT)).isEqualTo(new Effective("100ms", "default"));
         }
         assertThat(effective)

@@ -33,7 +33,7 @@ final class ClusterLaunch {
      * or a busy machine can hold up for longer than a lone group's timeout. A change of leader aborts the snapshot in progress.
      */
     private static final Timing NETWORK_TIMING =
-            Timing.of(Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofMillis(100));
+            Timing.of(Duration.ofSeconds(2), Duration.ofSeconds(4), Duration.ofMillis(100));
 
     private final Job job;
     private final JobSettings.Fields settings;

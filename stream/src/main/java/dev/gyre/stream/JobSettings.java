@@ -285,7 +285,7 @@ public final class JobSettings {
 
     /**
      * Returns a copy with the timing of a cluster's Raft groups. The node's settings for Raft override it. On a real network,
-     * an election timeout of one to two seconds takes the place of {@link Timing#defaults}.
+     * an election timeout of two to four seconds takes the place of {@link Timing#defaults}.
      */
     public JobSettings withTiming(Timing timing) {
         return with(next -> next.timing = timing);
