@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Counts the bytes of the snapshots of a source that follows a bucket. */
+/** Counts the requests, and the bytes of the snapshots, of a source that follows a bucket. */
 @Timeout(120)
 class FilePositionCostTest {
     private static final int ROUNDS = 6;
@@ -77,6 +77,8 @@ class FilePositionCostTest {
         for (int file = 0; file < files; file++) {
             add(file);
         }
+        var reads = new AtomicLong();
+        buckets.refuse(request -> request.startsWith("get in/") && reads.incrementAndGet() < 0);
         var settings = JobSettings.workers(1).withSnapshots(snapshots).withDataDir(folder.resolve("data"));
         try (var running = start(settings)) {
             awaitLines(files);
@@ -88,6 +90,7 @@ class FilePositionCostTest {
                 awaitLines(files + round);
                 assertThat(snapshot(running)).as("after a new file").isBetween(100L, 8_000L);
             }
+            assertThat(reads).as("one request for each file").hasValue(files + ROUNDS);
             assertThat(running.savepoint(folder.resolve("savepoint")).join()).isInstanceOf(Answer.Done.class);
         }
 
@@ -100,5 +103,6 @@ class FilePositionCostTest {
             }
             assertThat(count).hasValue(files + ROUNDS + 1);
         }
+        assertThat(reads).as("a restart reads only the new file").hasValue(files + ROUNDS + 2);
     }
 }

@@ -95,6 +95,16 @@ class CombinerTest {
     }
 
     @Test
+    void combinerThatMayNotBypassKeepsBufferingUniqueKeys() {
+        var always = new Combiner(new Windows.Aligned(10, 10), sum(), false, out);
+        LongStream.range(0, 1000).forEach(key -> always.record(key, KeyHash.of(key), 1L, 3));
+        always.watermark(9);
+        assertThat(out.take()).hasSize(1000);
+        always.record(5L, KeyHash.of(5L), 3L, 12);
+        assertThat(out.take()).isEmpty();
+    }
+
+    @Test
     void forwardedRecordsDoNotOvertakeBufferedOnes() {
         record(5, 1, 12);
         LongStream.range(0, 1000).forEach(key -> record(key, 1, 3));
