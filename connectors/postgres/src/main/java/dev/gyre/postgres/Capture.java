@@ -1,5 +1,6 @@
 package dev.gyre.postgres;
 
+import org.jspecify.annotations.Nullable;
 import dev.gyre.core.host.NetworkHost;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
@@ -75,7 +76,7 @@ record Capture(
         all.setProperty("socketTimeout", TIMEOUT_SECONDS);
         all.putAll(properties);
         all.putAll(required);
-        var connection = new org.postgresql.Driver().connect(url, all);
+        var connection = logIn(all);
         if (connection == null) {
             throw failure("cannot be read, because the JDBC URL is malformed");
         }
@@ -88,6 +89,17 @@ record Capture(
         } catch (SQLException e) {
             connection.close();
             throw e;
+        }
+    }
+
+    private @Nullable Connection logIn(Properties all) throws SQLException {
+        try {
+            return new org.postgresql.Driver().connect(url, all);
+        } catch (SQLException e) {
+            // A database that does not accept connections is under maintenance.
+            throw Sql.NOT_IN_PREREQUISITE_STATE.equals(e.getSQLState())
+                    ? new SQLException(e.getMessage(), Sql.CANNOT_CONNECT_NOW, e)
+                    : e;
         }
     }
 

@@ -92,6 +92,9 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
                     return; // a table was replaced, so the checks may have mixed the old one with the new one
                 }
             } catch (SQLException unchecked) {
+                if (!Sql.isPermanent(unchecked)) {
+                    throw unchecked; // a failure that still holds after the outage is found again
+                }
                 e.addSuppressed(unchecked);
             }
             throw e;

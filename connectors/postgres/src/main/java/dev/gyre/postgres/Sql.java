@@ -12,12 +12,13 @@ import java.util.stream.Collectors;
 final class Sql {
     static final String INSUFFICIENT_PRIVILEGE = "42501";
     static final String QUERY_CANCELED = "57014";
+    static final String NOT_IN_PREREQUISITE_STATE = "55000";
     static final String CANNOT_CONNECT_NOW = "57P03";
 
     static final String BEGIN_SNAPSHOT = "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY";
 
     /** The beginnings of the SQLSTATEs that no retry ends: unsupported, data, login, database, syntax or rights, configuration. */
-    private static final List<String> PERMANENT_STATES = List.of("0A", "22", "28", "3D", "42", "55000");
+    private static final List<String> PERMANENT_STATES = List.of("0A", "22", "28", "3D", "42", NOT_IN_PREREQUISITE_STATE);
 
     private Sql() {}
 

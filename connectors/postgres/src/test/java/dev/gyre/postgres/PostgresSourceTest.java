@@ -1,5 +1,7 @@
 package dev.gyre.postgres;
 
+import java.sql.SQLException;
+import java.sql.DriverManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -247,6 +249,23 @@ class PostgresSourceTest {
             database.run("INSERT INTO t VALUES (3, 'c')");
 
             assertThat(reading.next(1)).containsExactly(Change.insert(new Item(3, "c")));
+        }
+    }
+
+    @Test
+    void failureThatCannotBeCheckedDuringAnOutageWaitsForTheServer() throws SQLException {
+        var server = new TestDatabase(database.server(), "postgres");
+        try (var reading = loaded();
+                var application = DriverManager.getConnection(database.url())) {
+            reading.until(() -> reading.partition().statusAfterPoll() == ReadStatus.CAUGHT_UP);
+            server.run("ALTER DATABASE " + database.name() + " ALLOW_CONNECTIONS false");
+            try {
+                Sql.run(application, "ALTER PUBLICATION " + database.name() + " SET (publish = 'insert')");
+                reading.until(() -> reading.partition().statusAfterPoll() == ReadStatus.UNREACHABLE);
+            } finally {
+                server.run("ALTER DATABASE " + database.name() + " ALLOW_CONNECTIONS true");
+            }
+            assertThatThrownBy(() -> reading.next(1)).hasMessageContaining("publishes less");
         }
     }
 
