@@ -300,7 +300,7 @@ final class Database implements AutoCloseable, RowCursor.Source {
                                 batch.set(ByteBuffer.wrap(key).putLong(moved).array(), value));
                 batch.commit();
             }
-            delete(range, Long.MAX_VALUE);
+            delete(range, rows);
         }
         return moved;
     }
