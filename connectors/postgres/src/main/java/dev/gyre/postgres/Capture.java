@@ -1,6 +1,5 @@
 package dev.gyre.postgres;
 
-import org.jspecify.annotations.Nullable;
 import dev.gyre.core.host.NetworkHost;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
@@ -11,6 +10,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The settings of a {@link PostgresSource}, and its connections. */
 record Capture(
@@ -112,6 +112,17 @@ record Capture(
     PermanentFailure failure(String reason, Throwable cause) {
         return new PermanentFailure(
                 toString(), OperatorProblem.CAPTURE_REFUSED.problem(reason).toString(), cause);
+    }
+
+    /** Returns the failure for an error that no retry can end. If a right is missing, it lists all that the source needs. */
+    PermanentFailure refusal(SQLException error) {
+        var reason = "cannot be read: " + error.getMessage();
+        if (Sql.INSUFFICIENT_PRIVILEGE.equals(error.getSQLState())) {
+            reason +=
+                    ". An administrator can give the job's user its rights with ALTER ROLE <user> REPLICATION; GRANT SELECT ON "
+                            + tables.stream().map(Selection::table).collect(Collectors.joining(", ")) + " TO <user>";
+        }
+        return failure(reason + ". The source's replication slot is " + slot, error);
     }
 
     /** Returns the failure for changes that the server no longer has. {@code subject} is this source or one of its tables. */

@@ -34,7 +34,7 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
             CapturedTable.allOf(control, capture);
         } catch (SQLException e) {
             throw Sql.isPermanent(e)
-                    ? capture.failure("cannot be read: " + e.getMessage(), e)
+                    ? capture.refusal(e)
                     : new TransientFailure(capture + " is unreachable: " + e.getMessage(), e);
         }
     }
@@ -48,8 +48,7 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
                 prepare(reload);
             } catch (SQLException e) {
                 if (Sql.isPermanent(e)) {
-                    throw capture.failure(
-                            "cannot be read through the replication slot " + capture.slot() + ": " + e.getMessage(), e);
+                    throw capture.refusal(e);
                 }
                 log.debug("{} cannot be read", capture, e);
                 feed.flush();

@@ -18,7 +18,8 @@ final class Sql {
     static final String BEGIN_SNAPSHOT = "BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY";
 
     /** The beginnings of the SQLSTATEs that no retry ends: unsupported, data, login, database, syntax or rights, configuration. */
-    private static final List<String> PERMANENT_STATES = List.of("0A", "22", "28", "3D", "42", NOT_IN_PREREQUISITE_STATE);
+    private static final List<String> PERMANENT_STATES =
+            List.of("0A", "22", "28", "3D", "42", NOT_IN_PREREQUISITE_STATE);
 
     private Sql() {}
 

@@ -1,7 +1,5 @@
 package dev.gyre.postgres;
 
-import java.sql.SQLException;
-import java.sql.DriverManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +13,8 @@ import dev.gyre.testsupport.Program;
 import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -266,6 +266,21 @@ class PostgresSourceTest {
                 server.run("ALTER DATABASE " + database.name() + " ALLOW_CONNECTIONS true");
             }
             assertThatThrownBy(() -> reading.next(1)).hasMessageContaining("publishes less");
+        }
+    }
+
+    @Test
+    void missingRightIsReportedWithAllRightsThatTheSourceNeeds() {
+        var user = database.name() + "_guest";
+        database.run(
+                "CREATE TABLE t (id INT PRIMARY KEY, name TEXT); ALTER TABLE t REPLICA IDENTITY FULL",
+                "CREATE PUBLICATION " + database.name() + " FOR TABLE t",
+                "CREATE ROLE " + user + " LOGIN");
+        var source =
+                PostgresSource.changes(database.server().url(database.name(), user), "t", Item.class, database.name());
+        try (var reading = new Reading<>(source)) {
+            assertThatThrownBy(() -> reading.next(1))
+                    .hasMessageContaining("ALTER ROLE <user> REPLICATION; GRANT SELECT ON t TO <user>");
         }
     }
 
