@@ -491,7 +491,8 @@ public final class Table<K, V> {
          *
          * <p>Each worker adds and subtracts its rows of an interval starting from {@code initial}, and the result is merged
          * into the group's aggregate. The aggregate must therefore behave like a sum: {@code initial} is its zero, and it may
-         * become negative. A map of counts qualifies, but a set does not. The job fails if the first rows show otherwise.
+         * become negative. A map of counts qualifies, but a set does not. It also needs an
+         * {@code equals}, since the job tries the functions on a sample of the rows, and fails if they disagree.
          *
          * @param merge returns the sum of two aggregates, and may modify the first
          * @throws IllegalArgumentException from {@link Job#named}, if {@code initial} is mutable and cannot be copied

@@ -45,10 +45,29 @@ public record GroupFold<G, V, S>(
     @SuppressWarnings("unchecked") // the changes are of the grouped table
     S apply(S aggregate, GroupChange<?, ?> update) {
         var change = (Change<V>) update.change();
-        S rest = change.isInsert()
-                ? aggregate
-                : subtract.apply(aggregate, change.before().orElseThrow());
-        return change.isDelete() ? rest : add.apply(rest, change.row());
+        S rest =
+                change.isInsert() ? aggregate : minus(aggregate, change.before().orElseThrow());
+        return change.isDelete() ? rest : plus(rest, change.row());
+    }
+
+    S plus(S aggregate, V row) {
+        return checked(add.apply(aggregate, row), "add");
+    }
+
+    S minus(S aggregate, V row) {
+        return checked(subtract.apply(aggregate, row), "subtract");
+    }
+
+    S merged(S one, S other) {
+        return checked(merge.orElseThrow().apply(one, other), "merge");
+    }
+
+    /** Rejects null if changes are combined. A plain fold may return it in passing, as for a group's last row. */
+    private S checked(S result, String function) {
+        if (result == null && merge.isPresent()) {
+            throw new NullPointerException("the function " + function + " of a fold must not return null");
+        }
+        return result;
     }
 
     @Override
@@ -70,7 +89,7 @@ public record GroupFold<G, V, S>(
                 rows += change.rows();
                 hashes += change.hashes();
             } else if (record instanceof GroupDelta delta) {
-                aggregate = merge.orElseThrow().apply(aggregate, (S) delta.aggregate());
+                aggregate = merged(aggregate, (S) delta.aggregate());
                 rows += delta.rows();
                 hashes += delta.hashes();
             }

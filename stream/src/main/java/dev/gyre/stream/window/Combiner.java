@@ -54,7 +54,7 @@ public final class Combiner extends PreExchangeBuffer {
     private final Aggregate<Object, Object, Object> aggregate;
     private final Aggregates.@Nullable LongSum<Object> longSum;
     private final long size;
-    private final boolean mayBypass;
+    private final boolean isForWindows;
     /** Records of the {@link #latest} window that are not yet in its sums, each as key, hash and amount. */
     private final long[] gathered = new long[GATHERED * WIDTH];
 
@@ -116,13 +116,14 @@ public final class Combiner extends PreExchangeBuffer {
     /**
      * Creates a combiner with the same windows and aggregate as the operator after the exchange.
      *
-     * @param mayBypass false if that operator would have to store each record until its window ends
+     * @param isForWindows false for the changes of a table. They cannot be skipped, and the combiner is never bypassed, because
+     *     the table would have to store each until its window ends
      */
     @SuppressWarnings("unchecked") // both interfaces of the aggregate take the same records
     public Combiner(
-            Windows.Aligned windows, Aggregate<Object, Object, Object> aggregate, boolean mayBypass, Operator next) {
+            Windows.Aligned windows, Aggregate<Object, Object, Object> aggregate, boolean isForWindows, Operator next) {
         super(next);
-        this.mayBypass = mayBypass;
+        this.isForWindows = isForWindows;
         this.aggregate = aggregate;
         this.longSum = (Aggregate<?, ?, ?>) aggregate instanceof Aggregates.LongSum<?> numbers
                 ? (Aggregates.LongSum<Object>) numbers
@@ -247,7 +248,7 @@ public final class Combiner extends PreExchangeBuffer {
         try {
             after = aggregate.add(before, value);
         } catch (Exception | Error e) {
-            throw RecordFailure.of(this, value, e);
+            throw RecordFailure.of(this, value, e, isForWindows);
         }
         if (after != before) {
             partial.accumulator = Objects.requireNonNull(after, "the accumulator must not be null");
@@ -322,7 +323,7 @@ public final class Combiner extends PreExchangeBuffer {
         if (sent > 0) {
             keys -= sent;
             latest = new Pane(Long.MAX_VALUE, Long.MIN_VALUE);
-            if (mayBypass && sent >= MIN_KEYS_TO_JUDGE && records < (long) sent * MIN_RECORDS_PER_KEY) {
+            if (isForWindows && sent >= MIN_KEYS_TO_JUDGE && records < (long) sent * MIN_RECORDS_PER_KEY) {
                 bypassRemaining = BYPASS_RECORDS;
                 flush(); // forwarded records must not overtake buffered ones
             }

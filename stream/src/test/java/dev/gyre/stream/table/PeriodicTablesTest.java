@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobSettings;
@@ -11,6 +12,7 @@ import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.Table;
 import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.Keyed;
+import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Retention;
 import dev.gyre.stream.io.Sinks;
@@ -198,6 +200,61 @@ class PeriodicTablesTest {
         assertThat(failureOf(fromOne)).hasMessageContaining("add(initial, row)) is 16 and not 15");
     }
 
+    @Test
+    void otherMistakesInTheFunctionsAreNamed() {
+        var adding = ofAll(groups -> groups.every(INTERVAL).fold("it", 0L, Long::sum, Long::sum, Long::sum));
+        var withoutEquals = ofAll(groups -> groups.every(INTERVAL)
+                .fold("it", List.of(new long[1]), (sum, row) -> sum, (sum, row) -> sum, (one, other) -> one));
+        var ofArrays = ofAll(groups -> groups.every(INTERVAL)
+                .fold(
+                        "it",
+                        new long[1],
+                        (sum, row) -> new long[] {sum[0] + row},
+                        (sum, row) -> new long[] {sum[0] - row},
+                        (one, other) -> one));
+
+        assertThat(failureOf(adding)).hasMessageContaining("subtract must undo add");
+        assertThat(failureOf(withoutEquals)).hasMessageContaining("an equals that compares its contents");
+        assertThat(failureOf(ofArrays)).hasMessageContaining("is [7] and not [14]: merge must add all parts");
+    }
+
+    @Test
+    @SuppressWarnings("NullAway") // null is the mistake
+    void nullFromAFunctionFailsTheJobAndCannotBeSkipped() {
+        var job = ofAll(groups ->
+                groups.every(INTERVAL).fold("it", 0L, Long::sum, (sum, row) -> sum - row, (one, other) -> null));
+        var run = job.newRun(new Random(1)).partition("in", 0, Reading.of("a=7@10"));
+
+        assertThat(OperatorFailure.in(run.failure().orElseThrow()).orElseThrow())
+                .hasMessageContaining("the function merge of a fold must not return null")
+                .matches(failure -> !failure.isSkippable());
+    }
+
+    @Test
+    void wrongMergeIsFoundAlthoughTheFirstRowsHideIt() {
+        var job = Job.named(
+                "sums",
+                8,
+                flow -> flow.source("rows", Sources.range(0, 20_000))
+                        .assignTimestamps(row -> row)
+                        .inOrder()
+                        .keyBy("row", row -> row)
+                        .asTable("table", row -> Optional.of(row / 5_000))
+                        .groupBy("all", row -> "all")
+                        .every(INTERVAL)
+                        .fold("sum", 0L, Long::sum, (sum, row) -> sum - row, Math::max)
+                        .changes()
+                        .values()
+                        .discard());
+
+        assertThatThrownBy(() -> {
+                    try (var running = LocalJob.start(job, JobSettings.workers(1))) {
+                        running.await();
+                    }
+                })
+                .hasMessageContaining("merge must add all parts");
+    }
+
     private static Set<Long> union(Set<Long> one, Set<Long> other) {
         return new TreeSet<>(Stream.concat(one.stream(), other.stream()).toList());
     }
@@ -269,7 +326,7 @@ class PeriodicTablesTest {
             }
 
             assertThat(sizes).hasSize(2 * groups).containsOnly((long) rowsPerGroup, 2L * rowsPerGroup);
-            assertThat(merges.get()).isBetween(2L * groups, 3L * groups); // the first rows are tried as well
+            assertThat(merges.get()).isBetween(2L * groups, 5L * groups); // some rows are tried as well
         }
     }
 }

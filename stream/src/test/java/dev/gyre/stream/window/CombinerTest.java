@@ -95,7 +95,7 @@ class CombinerTest {
     }
 
     @Test
-    void combinerThatMayNotBypassKeepsBufferingUniqueKeys() {
+    void combinerOfATableKeepsBufferingUniqueKeys() {
         var always = new Combiner(new Windows.Aligned(10, 10), sum(), false, out);
         LongStream.range(0, 1000).forEach(key -> always.record(key, KeyHash.of(key), 1L, 3));
         always.watermark(9);
