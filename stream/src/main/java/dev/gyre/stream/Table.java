@@ -486,7 +486,12 @@ public final class Table<K, V> {
          * Table<String, Long> owed = openOrders
          *         .groupBy("customer", Order::customer)
          *         .every(Duration.ofSeconds(10))
-         *         .fold("owed", 0L, (sum, order) -> sum + order.cents(), (sum, order) -> sum - order.cents(), Long::sum);
+         *         .fold(
+         *                 "owed",
+         *                 0L,
+         *                 (sum, order) -> sum + order.cents(),
+         *                 (sum, order) -> sum - order.cents(),
+         *                 Long::sum);
          * }</pre>
          *
          * <p>Each worker adds and subtracts its rows of an interval starting from {@code initial}, and the result is merged

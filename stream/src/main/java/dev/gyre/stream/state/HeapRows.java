@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * primitives holds their numbers. A lookup thus takes few dependent reads, and growing that table touches no key. Rows
  * that were created together share cache lines, and cards of the garbage collector. A snapshot reads the array in order.
  *
- * <p>Once there are too many rows for the processor's cache, the keys and values that are numbers or short texts move from that array to
- * {@link PackedCells}, and reading one returns a copy.
+ * <p>Once there are too many rows for the processor's cache, the keys and values that are numbers or short texts move from
+ * that array to {@link PackedCells}, and reading one returns a copy.
  */
 final class HeapRows {
     /** The result of a lookup that has found no row. */

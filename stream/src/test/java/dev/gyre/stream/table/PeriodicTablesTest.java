@@ -307,7 +307,7 @@ class PeriodicTablesTest {
                     "sizes",
                     8,
                     flow -> flow.source("rows", Sources.range(0, 2L * groups * rowsPerGroup))
-                            .assignTimestamps(row -> row / (groups * rowsPerGroup) * INTERVAL.toNanos())
+                            .assignTimestamps(row -> row / ((long) groups * rowsPerGroup) * INTERVAL.toNanos())
                             .maxOutOfOrderness(Duration.ofSeconds(1))
                             .keyBy("row", row -> row)
                             .asTable("table")
