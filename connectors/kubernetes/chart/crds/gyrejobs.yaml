@@ -90,7 +90,7 @@ spec:
                     location:
                       description: s3://BUCKET/PREFIX, optionally with ?endpoint=URL&region=NAME. No two jobs may share a prefix.
                       type: string
-                      pattern: ^s3://[^/?\s]+(/([^?]|\?\?)*)?(\?\S+)?$
+                      pattern: ^s3://[^/?\s]+(/[^?\s]*)?(\?\S+)?$
                     credentialsSecret:
                       description: A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
                       type: string
@@ -103,7 +103,7 @@ spec:
                 startFrom:
                   description: The location of a savepoint, from which the job starts unless it has state of its own.
                   type: string
-                  pattern: ^s3://[^/?\s]+(/([^?]|\?\?)*)?(\?\S+)?$
+                  pattern: ^s3://[^/?\s]+(/[^?\s]*)?(\?\S+)?$
                 rollout:
                   description: The deadline of a rollout, and whether one that fails is rolled back.
                   type: object
@@ -129,7 +129,7 @@ spec:
                     location:
                       description: s3://BUCKET/PREFIX. The savepoint is written below it, to NAME-TIME.
                       type: string
-                      pattern: ^s3://[^/?\s]+(/([^?]|\?\?)*)?$
+                      pattern: ^s3://[^/?\s]+(/[^?\s]*)?$
                 periodicSavepoints:
                   description: Takes savepoints on a schedule, and deletes the old ones.
                   type: object
@@ -138,7 +138,7 @@ spec:
                     location:
                       description: s3://BUCKET/PREFIX. Each savepoint is written below it, to JOB-UID-TIME.
                       type: string
-                      pattern: ^s3://[a-z0-9][-a-z0-9.]{1,61}[a-z0-9](/([^/?]|\?\?)+)*/?$
+                      pattern: ^s3://[a-z0-9][-a-z0-9.]{1,61}[a-z0-9](/[-A-Za-z0-9._=%]+)*/?$
                     intervalSeconds:
                       description: The time from the beginning of one savepoint to that of the next.
                       type: integer
