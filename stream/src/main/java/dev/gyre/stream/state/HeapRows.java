@@ -11,9 +11,6 @@ import org.jspecify.annotations.Nullable;
  * <p>There is no object for a row. All rows are in one array, in the order of their creation, and a hash table of
  * primitives holds their numbers. A lookup thus takes few dependent reads, and growing that table touches no key. Rows
  * that were created together share cache lines, and cards of the garbage collector. A snapshot reads the array in order.
- *
- * <p>Once there are too many rows for the processor's cache, the keys and values that are numbers or short texts move from
- * that array to {@link PackedCells}, and reading one returns a copy.
  */
 final class HeapRows {
     /** The result of a lookup that has found no row. */
@@ -21,14 +18,8 @@ final class HeapRows {
 
     private static final int MIN_CAPACITY = 4;
 
-    /** The place of the key within a row. The cells follow it. */
-    private static final int KEY = 0;
-
     /** The array is compacted when fewer than one in this many rows are in use. */
     private static final int MAX_ROWS_PER_KEY = 8;
-
-    /** The number of rows from which values are packed. With the default number of key groups, that is 65,536 in a job. */
-    static final int PACKED_FROM_ROWS = 64;
 
     private static final long[] NO_SLOTS = new long[1];
 
@@ -38,13 +29,7 @@ final class HeapRows {
     /** The hash table, with linear probing. A slot is 0, or has a key's hash within its group above its row plus 1. */
     private long[] slots = NO_SLOTS;
 
-    /** The keys and values that are not packed. */
     private @Nullable Object[] elements = {};
-
-    private @Nullable PackedCells packed;
-
-    /** The places within a row at which {@link #elements} may hold something, as bits. Place 64 shares the key's bit. */
-    private long objectPlaces;
 
     /** By row, the hash of its key or, in a free row, the next free row. */
     private int[] hashes = {};
@@ -70,24 +55,20 @@ final class HeapRows {
     }
 
     /** Returns the row of a key, or {@link #ABSENT}. */
+    @SuppressWarnings("ReferenceEquality") // identity is a fast path for equals
     int find(Object key, int hash) {
         int inGroup = KeyHash.inGroup(key, hash);
         int mask = slots.length - 1;
         for (int at = inGroup & mask; slots[at] != 0; at = (at + 1) & mask) {
-            if (hashOf(slots[at]) == inGroup && hasKey(rowOf(slots[at]), key)) {
-                return rowOf(slots[at]);
+            if (hashOf(slots[at]) == inGroup) {
+                int row = rowOf(slots[at]);
+                var occupant = elements[row * stride];
+                if (occupant == key || key.equals(occupant)) {
+                    return row;
+                }
             }
         }
         return ABSENT;
-    }
-
-    @SuppressWarnings("ReferenceEquality") // identity is a fast path for equals
-    private boolean hasKey(int row, Object key) {
-        if (packed != null && packed.has(row, KEY)) {
-            return packed.matches(row, KEY, key);
-        }
-        var occupant = elements[row * stride];
-        return occupant == key || key.equals(occupant);
     }
 
     /** Implements {@link OrderedStore#prefetch}: it reads the slot, then the row, and then the objects in it. */
@@ -102,11 +83,10 @@ final class HeapRows {
         }
         int first = rowOf(slot) * stride;
         if (depth == 1) {
-            long bytes = packed == null ? 0 : packed.prefetch(rowOf(slot));
-            return bytes + (objectPlaces == 0 || elements[first] == null ? 0 : 1) + marks[first >>> 6];
+            return (elements[first] == null ? 0 : 1) + marks[first >>> 6];
         }
         long sum = 0;
-        for (int at = first; at < first + stride && objectPlaces != 0; at++) {
+        for (int at = first; at < first + stride; at++) {
             sum += elements[at] instanceof String text ? text.length() : 0;
         }
         return sum;
@@ -125,12 +105,9 @@ final class HeapRows {
         if (firstFree == ABSENT && end == hashes.length) {
             resize(Math.max(MIN_CAPACITY, end + end / 2));
         }
-        if (size == PACKED_FROM_ROWS && packed == null) {
-            NonInlinedCall.run(this::packAll);
-        }
         int row = firstFree == ABSENT ? end++ : firstFree;
         firstFree = firstFree == ABSENT ? ABSENT : hashes[row];
-        store(row, KEY, key);
+        elements[row * stride] = key;
         hashes[row] = hash;
         mark(row * stride);
         if (2 * ++size > slots.length) {
@@ -143,21 +120,7 @@ final class HeapRows {
         return row;
     }
 
-    private void packAll() {
-        var objects = elements;
-        elements = new Object[objects.length];
-        objectPlaces = 0;
-        packed = new PackedCells(stride);
-        packed.grow(hashes.length);
-        for (int at = 0; at < end * stride; at++) {
-            store(at / stride, at % stride, objects[at]);
-        }
-    }
-
     private void resize(int capacity) {
-        if (packed != null) {
-            packed.grow(capacity);
-        }
         int length = Math.multiplyExact(capacity, stride);
         elements = Arrays.copyOf(elements, length);
         hashes = Arrays.copyOf(hashes, capacity);
@@ -188,7 +151,7 @@ final class HeapRows {
     /** Removes a row whose cells are null. The other rows may get new numbers. */
     void remove(int row) {
         unlink(KeyHash.inGroup(key(row), hashes[row]), row);
-        store(row, KEY, null);
+        elements[row * stride] = null;
         for (int at = row * stride; at < (row + 1) * stride; at++) {
             marks[at >>> 6] &= ~(1L << at);
         }
@@ -218,19 +181,15 @@ final class HeapRows {
     private void compact() {
         var dense = new HeapRows(stride - 1);
         for (int row = next(0); row != ABSENT; row = next(row + 1)) {
-            int target = dense.add(key(row), hashes[row]);
-            dense.marks[(target * stride) >>> 6] &= ~(1L << (target * stride));
-            for (int place = 0; place < stride; place++) {
-                if (place != KEY) {
-                    dense.store(target, place, load(row, place));
-                }
-                if (isMarked(row * stride + place)) {
-                    dense.mark(target * stride + place);
+            int target = dense.add(key(row), hashes[row]) * stride;
+            dense.marks[target >>> 6] &= ~(1L << target);
+            for (int offset = 0; offset < stride; offset++) {
+                dense.elements[target + offset] = elements[row * stride + offset];
+                if (isMarked(row * stride + offset)) {
+                    dense.mark(target + offset);
                 }
             }
         }
-        packed = dense.packed;
-        objectPlaces = dense.objectPlaces;
         slots = dense.slots;
         elements = dense.elements;
         hashes = dense.hashes;
@@ -242,7 +201,7 @@ final class HeapRows {
     /** Returns the first row in use from {@code from} on, or {@link #ABSENT}. */
     int next(int from) {
         for (int row = from; row < end; row++) {
-            if (isOccupied(row, KEY)) {
+            if (elements[row * stride] != null) {
                 return row;
             }
         }
@@ -262,49 +221,28 @@ final class HeapRows {
     }
 
     Object key(int row) {
-        return Objects.requireNonNull(load(row, KEY));
+        return Objects.requireNonNull(elements[row * stride]);
     }
 
     int hash(int row) {
         return hashes[row];
     }
 
-    boolean has(int row, int column) {
-        return isOccupied(row, 1 + column);
-    }
-
     @Nullable Object get(int row, int column) {
-        return load(row, 1 + column);
-    }
-
-    void set(int row, int column, @Nullable Object value) {
-        store(row, 1 + column, value);
-    }
-
-    private boolean isOccupied(int row, int place) {
-        return (packed != null && packed.has(row, place)) || objectAt(row, place) != null;
-    }
-
-    private @Nullable Object load(int row, int place) {
-        return packed != null && packed.has(row, place) ? packed.get(row, place) : objectAt(row, place);
-    }
-
-    private @Nullable Object objectAt(int row, int place) {
-        return (objectPlaces & (1L << place)) == 0 ? null : elements[row * stride + place];
+        return elements[row * stride + 1 + column];
     }
 
     @SuppressWarnings("ReferenceEquality") // spares the collector's barrier for a value that was changed in place
-    private void store(int row, int place, @Nullable Object value) {
-        var object = packed != null && packed.set(row, place, value) ? null : value;
-        if (objectAt(row, place) != object) {
-            elements[row * stride + place] = object;
-            objectPlaces |= 1L << place;
+    void set(int row, int column, @Nullable Object value) {
+        int at = row * stride + 1 + column;
+        if (elements[at] != value) {
+            elements[at] = value;
         }
     }
 
     boolean isEmpty(int row) {
         for (int column = 0; column < stride - 1; column++) {
-            if (has(row, column)) {
+            if (get(row, column) != null) {
                 return false;
             }
         }

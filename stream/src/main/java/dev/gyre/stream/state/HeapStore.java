@@ -102,17 +102,18 @@ final class HeapStore implements OrderedStore, IncrementalState {
         if (row == ABSENT) {
             row = rows.add(absentKey, hash);
         }
-        entries += rows.has(row, column) ? 0 : 1;
+        entries += rows.get(row, column) == null ? 1 : 0;
         rows.set(row, column, value);
         markChanged(column);
     }
 
     @Override
     public void clear(int column) {
-        if (row == ABSENT || !rows.has(row, column)) {
+        var cell = get(column);
+        if (cell == null) {
             return;
         }
-        entries -= isMap(column) ? Math.max(1, size(column)) : 1;
+        entries -= isMap(column) ? Math.max(1, ((HeapMap) cell).size()) : 1;
         rows.set(row, column, null);
         markChanged(column);
         if (rows.isEmpty(row)) {

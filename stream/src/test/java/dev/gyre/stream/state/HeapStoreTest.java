@@ -96,7 +96,7 @@ class HeapStoreTest {
             var store = new HeapStore(LAYOUT);
             var copy = new HeapStore(LAYOUT);
             var model = new Model();
-            int keys = 1 + random.nextInt(random.nextBoolean() ? 20 : 4 * HeapRows.PACKED_FROM_ROWS);
+            int keys = 1 + random.nextInt(20);
             for (int step = 0; step < 1_000; step++) {
                 change(store, model, "key " + random.nextInt(keys), step, random);
                 if (random.nextInt(12) == 0) {
