@@ -353,7 +353,7 @@ public final class Table<K, V> {
 
         /**
          * Prepares an aggregation whose rows change at most once in each interval of event time. The workers then combine the
-         * changes of a group before they exchange them, which is much faster if a group has many in an interval.
+         * changes of a group before they exchange them, which is faster if a group has many in an interval.
          *
          * <pre>{@code
          * Table<String, Long> perCity = customers
