@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -223,8 +224,12 @@ final class RegistryClient {
         }
         body.ifPresent(
                 text -> request.header("Content-Type", CONTENT_TYPE).POST(HttpRequest.BodyPublishers.ofString(text)));
-        // A request's own timeout would not cover the body of the answer.
-        var answer = http.orElseGet(() -> Shared.HTTP).sendAsync(request.build(), HttpResponse.BodyHandlers.ofString());
+        // A request's own timeout would not cover the body of the answer, and sendAsync needs a free thread of the
+        // common pool.
+        var client = http.orElseGet(() -> Shared.HTTP);
+        var built = request.build();
+        var answer = new FutureTask<>(() -> client.send(built, HttpResponse.BodyHandlers.ofString()));
+        BACKGROUND.execute(answer);
         try {
             return answer.get(TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {

@@ -15,6 +15,7 @@ import dev.gyre.stream.routes.JobRoutes;
 import dev.gyre.stream.routes.Replies;
 import dev.gyre.stream.routes.RouteReply;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -25,7 +26,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
@@ -101,24 +101,28 @@ final class HttpConnection implements Connection {
         credentials.token().ifPresent(token -> request.header("Authorization", "Bearer " + token));
 
         var received = new ByteArrayOutputStream();
-        var exchange = client.sendAsync(
-                request.build(),
-                HttpResponse.BodyHandlers.ofByteArrayConsumer(piece ->
-                        piece.filter(bytes -> received.size() <= MAX_BYTES).ifPresent(received::writeBytes)));
+        var handler = HttpResponse.BodyHandlers.ofByteArrayConsumer(
+                piece -> piece.filter(bytes -> received.size() <= MAX_BYTES).ifPresent(received::writeBytes));
+        var exchange = new CompletableFuture<HttpResponse<Void>>();
+        var built = request.build();
+        // sendAsync would deliver the response through the common pool, which the application may occupy.
+        var sender = Thread.startVirtualThread(() -> {
+            try {
+                exchange.complete(client.send(built, handler));
+            } catch (IOException | InterruptedException | RuntimeException e) {
+                exchange.completeExceptionally(e);
+            }
+        });
         // The timeout of a request would end with the headers of the response.
-        return exchange.copy()
-                .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((response, failure) -> {
-                    if (failure == null) {
-                        return checked(response, received);
-                    }
-                    exchange.cancel(true);
-                    return Outcome.of(explain(
-                            failure instanceof CompletionException && failure.getCause() != null
-                                    ? failure.getCause()
-                                    : failure,
-                            timeout));
-                });
+        return exchange.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS).handle((response, failure) -> {
+            if (failure == null) {
+                return checked(response, received);
+            }
+            if (failure instanceof TimeoutException) {
+                sender.interrupt(); // which cancels the request
+            }
+            return Outcome.of(explain(failure, timeout));
+        });
     }
 
     private Outcome<RouteReply> checked(HttpResponse<?> response, ByteArrayOutputStream body) {
