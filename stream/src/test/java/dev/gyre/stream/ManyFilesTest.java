@@ -1,10 +1,12 @@
 package dev.gyre.stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.gyre.stream.api.Output;
 import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
+import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.TextFiles;
 import dev.gyre.testsupport.Slow;
@@ -59,34 +61,70 @@ class ManyFilesTest {
     @Test
     @Timeout(120)
     void slowListingIsNotRepeatedWhileItsPartitionsAreAssigned() throws Exception {
-        var listings = new AtomicLong();
-        var source = new Source<Long>() {
-            @Override
-            public List<String> partitions() {
-                listings.incrementAndGet();
-                LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
-                return IntStream.range(0, 12_000).mapToObj(String::valueOf).toList();
-            }
-
-            @Override
-            public Partition<Long> open(String name, Optional<Object> position) {
-                return new Partition<>() {
-                    @Override
-                    public Polled poll(Output<Long> out, int max) {
-                        return Polled.FINISHED;
-                    }
-
-                    @Override
-                    public Object position() {
-                        return 0L;
-                    }
-                };
-            }
-        };
+        var source = new EmptyPartitions(Duration.ofMillis(300), Optional.empty());
         var job = Job.named("listed", flow -> flow.source("empty", source).discard());
         try (var running = LocalJob.start(job, LocalJob.Settings.workers(2))) {
             running.await();
         }
-        assertThat(listings).as("the check at the start, and one listing").hasValue(2);
+        assertThat(source.listings)
+                .as("the check at the start, and one listing")
+                .hasValue(2);
+    }
+
+    @Test
+    @Timeout(120)
+    void largeSourceIsListedLessOftenThanItAsks() throws Exception {
+        var source = new EmptyPartitions(Duration.ZERO, Optional.of(Duration.ofMillis(1)));
+        var job = Job.named("listed", flow -> flow.source("empty", source).discard());
+        long startNanos = System.nanoTime();
+        try (var running = LocalJob.start(job, LocalJob.Settings.workers(1))) {
+            await().until(() -> source.opened.get() == EmptyPartitions.COUNT && source.listings.get() >= 4);
+            assertThat(running.snapshot().get()).isInstanceOf(Answer.Done.class);
+        }
+        // A slow machine lists less often, and so cannot fail this.
+        long pauses = Duration.ofNanos(System.nanoTime() - startNanos).dividedBy(Duration.ofMillis(500));
+        assertThat(source.listings).hasValueLessThanOrEqualTo(2 + pauses);
+    }
+
+    private static final class EmptyPartitions implements Source<Long> {
+        static final int COUNT = 12_000;
+
+        final AtomicLong listings = new AtomicLong();
+        final AtomicLong opened = new AtomicLong();
+        private final Duration listingTime;
+        private final Optional<Duration> listedEvery;
+
+        EmptyPartitions(Duration listingTime, Optional<Duration> listedEvery) {
+            this.listingTime = listingTime;
+            this.listedEvery = listedEvery;
+        }
+
+        @Override
+        public List<String> partitions() {
+            listings.incrementAndGet();
+            LockSupport.parkNanos(listingTime.toNanos());
+            return IntStream.range(0, COUNT).mapToObj(String::valueOf).toList();
+        }
+
+        @Override
+        public Optional<Duration> listedEvery() {
+            return listedEvery;
+        }
+
+        @Override
+        public Partition<Long> open(String name, Optional<Object> position) {
+            opened.incrementAndGet();
+            return new Partition<>() {
+                @Override
+                public Polled poll(Output<Long> out, int max) {
+                    return Polled.FINISHED;
+                }
+
+                @Override
+                public Object position() {
+                    return 0L;
+                }
+            };
+        }
     }
 }
