@@ -62,11 +62,12 @@ public final class ChildProcess implements AutoCloseable {
     /** Waits until a condition holds, and fails with the log if the process ends or takes too long. */
     public void await(String what, Callable<Boolean> condition) throws Exception {
         long startNanos = System.nanoTime();
+        boolean hasEnded = false;
         while (!condition.call()) {
-            if (System.nanoTime() - startNanos > PATIENCE.toNanos()
-                    || process.waitFor(POLL.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (hasEnded || System.nanoTime() - startNanos > PATIENCE.toNanos()) {
                 throw new AssertionError("waited in vain for " + what + ". The log of the process:\n" + log());
             }
+            hasEnded = process.waitFor(POLL.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

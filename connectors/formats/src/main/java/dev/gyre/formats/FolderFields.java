@@ -54,6 +54,13 @@ final class FolderFields {
         return new TextNode(text).toString();
     }
 
+    /** Returns whether the value of a property comes from a folder, and not from the line. */
+    boolean adds(String property, String line) {
+        return fields.stream()
+                .filter(field -> field.names().getFirst().equals(property))
+                .anyMatch(field -> !line.contains(field.json()) && addTo(line).contains(field.json()));
+    }
+
     /** Returns a line with the fields that it lacks. A line that is not a JSON object is returned as it is, for its reader to reject. */
     String addTo(String line) {
         if (fields.isEmpty()) {

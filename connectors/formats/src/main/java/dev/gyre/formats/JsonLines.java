@@ -95,7 +95,7 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
 
     @Override
     public Parser<T> newParser() {
-        return (text, out) -> parse(text.content(), text, out);
+        return (text, out) -> parse(text.content(), text, out, null);
     }
 
     @Override
@@ -104,19 +104,19 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
             return newParser();
         }
         var fields = new FolderFields(mapping().reader(), folderColumns);
-        return (text, out) -> parse(fields.addTo(text.content()), text, out);
+        return (text, out) -> parse(fields.addTo(text.content()), text, out, fields);
     }
 
-    private void parse(String line, Text text, Output<T> out) {
+    private void parse(String line, Text text, Output<T> out, @Nullable FolderFields fields) {
         var record = simple.isPresent() ? simple.get().read(line) : null;
         if (record == null) {
-            parseWithJackson(line, text, out);
+            parseWithJackson(line, text, out, fields);
         } else {
             out.emit(record);
         }
     }
 
-    private void parseWithJackson(String line, Text text, Output<T> out) {
+    private void parseWithJackson(String line, Text text, Output<T> out, @Nullable FolderFields fields) {
         if (line.isBlank()) {
             return;
         }
@@ -126,7 +126,11 @@ public final class JsonLines<T> implements FileFormat<T>, OutputFormat<T> {
         } catch (InvalidDefinitionException e) {
             throw new IllegalArgumentException(type.getName() + " cannot be read from JSON: " + e.getMessage(), e);
         } catch (JsonProcessingException e) {
-            out.reject(text.raw(), new MalformedRecordException(explain(line.strip(), e), e));
+            boolean isInFolder = fields != null
+                    && e instanceof JsonMappingException inField
+                    && fields.adds(StrictJson.path(inField), text.content());
+            var reason = (isInFolder ? "the folder of " : "") + explain(line.strip(), e);
+            out.reject(text.raw(), new MalformedRecordException(reason, e));
             return;
         }
         if (record == null) {

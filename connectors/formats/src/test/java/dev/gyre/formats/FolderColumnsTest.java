@@ -60,7 +60,7 @@ class FolderColumnsTest {
         write("country=__HIVE_DEFAULT_PARTITION__/shop_id=8", "{\"id\":2}\n");
         write("country=FR/shop_id=9", "{\"country\":\"own\",\"id\":3}\n");
         write("country=FR/shop_id=many", "{\"id\":4}\n");
-        check(JsonLines.of(Order.class), "field \"shopId\"");
+        check(JsonLines.of(Order.class), "the folder of field \"shopId\"");
     }
 
     @Test

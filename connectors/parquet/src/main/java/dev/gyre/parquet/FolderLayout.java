@@ -5,6 +5,7 @@ import dev.gyre.formats.mapping.Layout;
 import dev.gyre.formats.mapping.Mapping;
 import dev.gyre.formats.mapping.Scalar;
 import dev.gyre.formats.mapping.SchemaMismatch;
+import dev.gyre.stream.io.BinaryFormat;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
@@ -18,9 +19,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /** Describes the columns of a file's folders as fields with constant values. A folder has only text, so the record decides the type. */
 final class FolderLayout {
+    private static final Pattern FOLDER = Pattern.compile("([^/=]+)=[^/]*(?=/)");
+
     private FolderLayout() {}
 
     /**
@@ -29,9 +33,7 @@ final class FolderLayout {
      * @throws SchemaMismatch if the value of a folder does not fit its component
      */
     static Layout of(DataType.Struct struct, List<Layout.Field> stored, Map<String, Optional<String>> folderColumns) {
-        var texts = folderColumns.keySet().stream()
-                .map(name -> new Layout.Field(name, new Layout.Nothing(), row -> null))
-                .toList();
+        var texts = folderColumns.keySet().stream().map(FolderLayout::named).toList();
         var fields = new ArrayList<>(stored);
         for (var component : struct.fields()) {
             if (Mapping.fieldOf(component, stored).isEmpty()) {
@@ -42,6 +44,25 @@ final class FolderLayout {
             }
         }
         return new Layout.Struct(() -> fields, values -> values);
+    }
+
+    /** Returns a sentence to add to a mismatch if the source's location is itself within the folder of a component, or else nothing. */
+    static String hint(DataType.Struct struct, BinaryFormat.Content content) {
+        return FOLDER.matcher(content.name())
+                .results()
+                .filter(folder -> content.folderColumns().keySet().stream().noneMatch(folder.group(1)::equals))
+                .filter(folder -> struct.fields().stream()
+                        .anyMatch(component -> Mapping.fieldOf(component, List.of(named(folder.group(1))))
+                                .isPresent()))
+                .findFirst()
+                .map(folder -> ". The folder " + folder.group()
+                        + " is no column, because it is not below the source's location."
+                        + " To make it one, read its parent with matching(\"" + folder.group() + "/**\")")
+                .orElse("");
+    }
+
+    private static Layout.Field named(String name) {
+        return new Layout.Field(name, new Layout.Nothing(), row -> null);
     }
 
     private static Layout.Field field(DataType.Field component, String name, Optional<String> text) {

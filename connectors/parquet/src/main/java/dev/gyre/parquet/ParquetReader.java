@@ -89,7 +89,11 @@ final class ParquetReader<T> implements BinaryFormat.Reader<T> {
                     .build();
             isOpen = true;
         } catch (SchemaMismatch e) {
-            throw new PermanentFailure(name, "cannot be read as " + type.getSimpleName() + ": " + e.getMessage(), e);
+            throw new PermanentFailure(
+                    name,
+                    "cannot be read as " + type.getSimpleName() + ": " + e.getMessage()
+                            + FolderLayout.hint(struct, content),
+                    e);
         } catch (RuntimeException | OutOfMemoryError e) {
             throw malformed(e);
         } finally {

@@ -342,6 +342,10 @@ class ParquetTest {
         assertThatThrownBy(() -> readTable(Unfit.class))
                 .isInstanceOf(PermanentFailure.class)
                 .hasMessageContaining("folder day=2026-03-01 is not a valid Integer");
+        try (var kit = SourceKit.of(
+                CompleteFiles.in(folder.resolve("day=2026-03-01")).recursive().as(Parquet.of(OnlyFolder.class)))) {
+            assertThatThrownBy(kit::run).hasMessageContainingAll("OnlyFolder.day", "matching(\"day=2026-03-01/**\")");
+        }
     }
 
     @Test

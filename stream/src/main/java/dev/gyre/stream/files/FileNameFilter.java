@@ -15,6 +15,10 @@ public final class FileNameFilter {
     static final String FOLDER_NOT_ENTERED =
             "it is a folder; read it with recursive(), or leave it out with excluding(…)";
 
+    /** The remedy for a location with a pattern in it. */
+    static final String NO_WILDCARDS =
+            "A star in a location is no wildcard: name the folder, and select files with matching(…)";
+
     private static final Pattern UPLOAD = Pattern.compile(".*\\.(part|partial|filepart|crdownload|tmp)");
 
     /** The marker files of Hadoop, Spark and Windows. */
@@ -163,7 +167,7 @@ public final class FileNameFilter {
                 && (lists(folder) || COLUMN.matcher(name).matches());
     }
 
-    private boolean isExcluded(Path path) {
+    boolean isExcluded(Path path) {
         return excluded.stream().anyMatch(glob -> glob.matches(path));
     }
 

@@ -1,5 +1,6 @@
 package dev.gyre.stream.files;
 
+import dev.gyre.stream.api.PermanentFailure;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystem;
 import java.nio.file.InvalidPathException;
@@ -60,10 +61,9 @@ public interface FolderLevel<T> {
         try {
             var unused = fileSystem.getPath(name);
         } catch (InvalidPathException e) {
-            throw new IllegalArgumentException(
-                    "the output folder \"" + name
-                            + "\" cannot be named in the charset of this JVM; start it with LC_ALL=C.UTF-8",
-                    e);
+            // The record is not at fault, so onError must not skip it.
+            throw new PermanentFailure(
+                    name, "cannot be the name of a folder in the charset of this JVM; start it with LC_ALL=C.UTF-8", e);
         }
     }
 

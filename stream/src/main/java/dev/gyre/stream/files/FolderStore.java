@@ -25,6 +25,9 @@ import java.util.concurrent.TimeUnit;
 
 /** A folder as a store of files that never change. */
 public record FolderStore(Path root, SinkFileSystem disk) implements FileStore {
+    /** The character that stands for each byte of a name that the JVM's locale cannot decode. */
+    private static final char UNDECODED = '\uFFFD';
+
     public FolderStore {
         root = root.toAbsolutePath().normalize();
     }
@@ -62,7 +65,7 @@ public record FolderStore(Path root, SinkFileSystem disk) implements FileStore {
 
     @Override
     public List<Entry> list(String start, boolean isRecursive) {
-        var folder = root.resolve(start.substring(0, start.lastIndexOf('/') + 1));
+        var folder = resolve(start.substring(0, start.lastIndexOf('/') + 1));
         var files = new ArrayList<Entry>();
         var visitor = new SimpleFileVisitor<Path>() {
             @Override
@@ -105,7 +108,7 @@ public record FolderStore(Path root, SinkFileSystem disk) implements FileStore {
 
     @Override
     public Optional<byte[]> read(Entry file, long offset, int length) {
-        var path = root.resolve(file.name());
+        var path = resolve(file.name());
         return SinkFileSystem.on(path, "read", () -> {
             try (var channel = FileChannel.open(path)) {
                 var bytes = new byte[length];
@@ -114,6 +117,9 @@ public record FolderStore(Path root, SinkFileSystem disk) implements FileStore {
                         .filter(now -> count == length && version(now).equals(file.version()))
                         .map(unchanged -> bytes);
             } catch (NoSuchFileException e) {
+                if (file.name().indexOf(UNDECODED) >= 0) {
+                    throw SinkFileSystem.invalidName(path.toString());
+                }
                 return Optional.empty();
             }
         });
@@ -121,7 +127,7 @@ public record FolderStore(Path root, SinkFileSystem disk) implements FileStore {
 
     @Override
     public void put(String name, byte[] content) {
-        var file = root.resolve(name);
+        var file = resolve(name);
         SinkFileSystem.change(file, "written", () -> {
             write(file, out -> out.write(content));
             disk.forceFolder(folderOf(file));
@@ -130,7 +136,7 @@ public record FolderStore(Path root, SinkFileSystem disk) implements FileStore {
 
     @Override
     public void publish(String name, String scratch, Content content) {
-        var file = root.resolve(name);
+        var file = resolve(name);
         SinkFileSystem.change(file, "created", () -> {
             write(root.resolve(scratch), content);
             disk.makeFolder(folderOf(file));
@@ -141,7 +147,7 @@ public record FolderStore(Path root, SinkFileSystem disk) implements FileStore {
 
     @Override
     public void syncName(String name) {
-        var folder = folderOf(root.resolve(name));
+        var folder = folderOf(resolve(name));
         SinkFileSystem.change(folder, "synced to disk", () -> disk.forceFolder(folder));
     }
 
@@ -156,12 +162,20 @@ public record FolderStore(Path root, SinkFileSystem disk) implements FileStore {
         }
     }
 
+    private Path resolve(String name) {
+        try {
+            return root.resolve(name);
+        } catch (InvalidPathException e) {
+            throw SinkFileSystem.invalidName(root + "/" + name);
+        }
+    }
+
     private static Path folderOf(Path file) {
         return Objects.requireNonNull(file.getParent());
     }
 
     @Override
     public void delete(String name) {
-        SinkFileSystem.change(root.resolve(name), "deleted", () -> disk.delete(root.resolve(name)));
+        SinkFileSystem.change(resolve(name), "deleted", () -> disk.delete(resolve(name)));
     }
 }

@@ -1,7 +1,6 @@
 package dev.gyre.stream.files;
 
 import dev.gyre.core.Problem;
-import dev.gyre.core.StorageException;
 import dev.gyre.stream.api.OperatorProblem;
 import java.io.IOException;
 import java.nio.file.FileSystemLoopException;
@@ -154,6 +153,7 @@ public final class InputFolderScanner {
         @Override
         public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes attributes) {
             if (!folder.equals(path) && !filter.enters(path.relativize(folder))) {
+                noteTableMetadata(folder);
                 return FileVisitResult.SKIP_SUBTREE;
             }
             folders.put(folder, FileStat.of(attributes));
@@ -167,6 +167,7 @@ public final class InputFolderScanner {
                 if (filter.suggestsInput(relative)) {
                     skipped.put(file, FileNameFilter.FOLDER_NOT_ENTERED);
                 }
+                noteTableMetadata(file);
             } else if (!filter.lists(relative)) {
                 if (attributes.isRegularFile() && attributes.size() > 0 && filter.selects(relative)) {
                     FileNameFilter.reasonToSkip(FileNameFilter.nameOf(file))
@@ -185,6 +186,13 @@ public final class InputFolderScanner {
                         attributes.isSymbolicLink() ? "it is a broken symbolic link" : "it is a pipe or a device");
             }
             return FileVisitResult.CONTINUE;
+        }
+
+        /** Only warns of a table, because programs of earlier releases read its files. */
+        private void noteTableMetadata(Path folder) {
+            if (!filter.isExcluded(path.relativize(folder))) {
+                TableFormats.warningAbout(FileNameFilter.nameOf(folder)).ifPresent(why -> skipped.put(folder, why));
+            }
         }
 
         @Override
@@ -304,11 +312,7 @@ public final class InputFolderScanner {
         relative.forEach(part -> parts.add(part.toString()));
         var name = String.join("/", parts);
         if (!isFoundBy(name, file)) {
-            throw new StorageException(
-                    StorageException.Kind.CORRUPT,
-                    file + " has a name that is not valid in the charset of the locale, "
-                            + System.getProperty("native.encoding")
-                            + ": rename the file, or start Java in a matching locale, such as LC_ALL=C.UTF-8");
+            throw SinkFileSystem.invalidName(file.toString());
         }
         return name;
     }

@@ -87,6 +87,8 @@ public class SinkFileSystem {
     public static StorageException failure(Path path, String what, IOException e) {
         boolean isFull = DiskError.of(e) == DiskError.FULL;
         var remedy = switch (e) {
+            case NoSuchFileException missing
+            when path.toString().contains("*") -> "it does not exist. " + FileNameFilter.NO_WILDCARDS;
             case NoSuchFileException missing -> "it does not exist; create it, or correct the path";
             case AccessDeniedException denied -> "permission is denied; grant access to the user that runs the job";
             case NotDirectoryException file -> "it is not a folder; correct the path";
@@ -98,6 +100,15 @@ public class SinkFileSystem {
                 isFull ? StorageException.Kind.FULL : StorageException.Kind.FAILED,
                 path + " cannot be " + what + ": " + remedy,
                 e);
+    }
+
+    /** Returns the failure for a file that cannot be opened by its name, because the JVM's locale cannot decode or encode it. */
+    static StorageException invalidName(String file) {
+        return new StorageException(
+                StorageException.Kind.CORRUPT,
+                file + " has a name that is not valid in the charset of the locale, "
+                        + System.getProperty("native.encoding")
+                        + ": rename the file, or start Java in a matching locale, such as LC_ALL=C.UTF-8");
     }
 
     /** Creates a file, which must not exist. */

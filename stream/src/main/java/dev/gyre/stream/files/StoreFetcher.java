@@ -224,10 +224,11 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
                     + input.reasonToSkip(skipped.getFirst()).orElseThrow()));
         }
         if (progress.done().isEmpty() && listed.keySet().stream().noneMatch(input::selects)) {
-            found.add(
-                    OperatorProblem.NO_INPUT_FILES.problem(
-                            "finds no files in " + input.store().place()
-                                    + ". Check the patterns, and that the location is a folder and not one file. Use recursive() for sub-folders"));
+            var place = input.store().place();
+            var remedy = place.contains("*")
+                    ? FileNameFilter.NO_WILDCARDS
+                    : "Check the patterns, and that the location is a folder and not one file. Use recursive() for sub-folders";
+            found.add(OperatorProblem.NO_INPUT_FILES.problem("finds no files in " + place + ". " + remedy));
         }
         return found;
     }

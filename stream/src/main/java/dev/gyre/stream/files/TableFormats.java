@@ -1,6 +1,7 @@
 package dev.gyre.stream.files;
 
 import dev.gyre.stream.api.PermanentFailure;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -20,6 +21,9 @@ final class TableFormats {
 
     private static final String ICEBERG_FOLDER = "metadata/";
 
+    private static final String DANGER =
+            " table, whose files may hold rows that were deleted, replaced or never committed.";
+
     private TableFormats() {}
 
     /** Throws a {@link PermanentFailure} if a source's location is a table, or if the source selects files of a table below it. */
@@ -37,12 +41,20 @@ final class TableFormats {
                 throw new PermanentFailure(
                         (input.store().place() + "/" + root).replaceFirst("/$", ""),
                         "is " + format
-                                + " table, whose files may hold rows that were deleted, replaced or never committed."
-                                + " Export the table to plain files, "
+                                + DANGER + " Export the table to plain files, "
                                 + (root.isEmpty() ? "" : "leave it out with excluding(…), ")
                                 + "or read its files as they are with rawTableFiles()");
             }
         });
+    }
+
+    /** Returns the warning about a folder that a source does not enter, if it has the name of a table's metadata. */
+    static Optional<String> warningAbout(String folder) {
+        var formats = new TreeMap<String, String>();
+        detect(folder + "/", formats);
+        return Optional.ofNullable(formats.get(""))
+                .map(format -> "it is the metadata of " + format + DANGER
+                        + " Export the table to plain files, or accept such rows with excluding(\"" + folder + "\")");
     }
 
     /** Adds the format of the table to whose metadata an entry belongs, under the table's root. */

@@ -190,8 +190,8 @@ public final class FileSink<T> implements Sink<T> {
      * Adds a level of sub-folders like {@code city=Oslo}, which Gyre, Spark, pandas and DuckDB read as a column. The value is
      * written with {@code toString}. Null, an empty {@code Optional} and an empty string all stand for a missing value.
      *
-     * <p>Characters outside ASCII are not escaped, so in a folder they need a JVM whose locale can encode them. A record fails
-     * if it cannot, or if the name is longer than 255 bytes.
+     * <p>Characters outside ASCII are not escaped, so in a folder they need a JVM whose locale can encode them. The job fails
+     * if it cannot. A record fails if the name is longer than 255 bytes.
      *
      * @param column the name of the column, which the files themselves should not have
      * @throws IllegalArgumentException if {@code column} is empty

@@ -214,6 +214,16 @@ class CompleteFilesTest {
     }
 
     @Test
+    void wildcardInThePrefixIsExplained() {
+        put("a.csv", "a");
+        try (var kit =
+                SourceKit.of(CompleteFiles.in(buckets.location("in/*.csv")).lines())) {
+            assertThat(kit.run()).isEmpty();
+            assertThat(kit.findings()).singleElement().asString().contains("no wildcard", "matching(");
+        }
+    }
+
+    @Test
     void emptyLocationCausesAWarning() {
         try (var kit = SourceKit.of(files.lines())) {
             assertThat(kit.run()).isEmpty();

@@ -130,6 +130,28 @@ class FileSourceTest {
     }
 
     @Test
+    void outputOfSparkStreamingIsReadWithAWarning() throws IOException {
+        create("part-0.json", "_spark_metadata/0");
+        for (var files : List.of(TextFiles.in(inbox), TextFiles.in(inbox).recursive())) {
+            assertThat(files.partitions()).containsExactly("part-0.json");
+            assertThat(files.sourceWarnings())
+                    .singleElement()
+                    .asString()
+                    .contains("Spark streaming table", "never committed");
+
+            var accepted = files.excluding("_spark_metadata");
+            assertThat(accepted.partitions()).containsExactly("part-0.json");
+            assertThat(accepted.sourceWarnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void wildcardInThePathIsExplained() {
+        assertThatThrownBy(TextFiles.in(inbox.resolve("*.csv"))::partitions)
+                .hasMessageContainingAll("*.csv", "matching(");
+    }
+
+    @Test
     void skippedNameWithAStoredPositionIsReadToItsEnd() throws IOException, InterruptedException {
         create("a.tmp");
         var settings = LocalJob.Settings.workers(1).durableIn(home.resolve("state"));
