@@ -92,18 +92,18 @@ class PartitionedTableTest {
     @Needs({Program.PYARROW, Program.DUCKDB})
     void specialValuesOfAFolderColumnReachOtherPrograms() throws Exception {
         record Row(int id) {}
-        var values = List.of("a=b/c 5%+", "", "v1.");
+        var values = List.of("a=b/c 5%+", "", "v1.", "Null");
         try (var kit = SinkKit.of(
                 FileSink.of(folder, Parquet.of(Row.class)).foldersByColumn("k", row -> values.get(row.id)))) {
-            List.of(new Row(0), new Row(1), new Row(2)).forEach(kit::write);
+            List.of(new Row(0), new Row(1), new Row(2), new Row(3)).forEach(kit::write);
             kit.finish();
             kit.snapshot();
         }
 
         assertThat(python("print([k for id, k in sorted(zip(*parquet.read_table(folder).to_pydict().values()))])"))
-                .containsExactly("['a=b/c 5%+', None, 'v1.']");
+                .containsExactly("['a=b/c 5%+', None, 'v1.', 'Null']");
         assertThat(DuckDb.run("SELECT coalesce(k, 'none') FROM '" + folder + "/**/*.parquet' ORDER BY id"))
-                .containsExactly("a=b/c 5%+", "none", "v1.");
+                .containsExactly("a=b/c 5%+", "none", "v1.", "Null");
     }
 
     @Test

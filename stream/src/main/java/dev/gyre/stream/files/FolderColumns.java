@@ -53,7 +53,10 @@ public final class FolderColumns {
      * @param value the empty string for a missing value, since Spark cannot read a folder without one
      */
     static String folder(String column, String value) {
-        var text = value.equals(MISSING) ? "%5F" + MISSING.substring(1) : escape(value);
+        // DuckDB takes NULL for a missing value too, unless it is escaped.
+        var text = value.equals(MISSING) || value.equalsIgnoreCase("null")
+                ? ESCAPED_BYTES.formatHex(new byte[] {(byte) value.charAt(0)}) + value.substring(1)
+                : escape(value);
         return escape(column) + "=" + (value.isEmpty() ? MISSING : text);
     }
 
