@@ -152,7 +152,7 @@ final class TopicPartitionReader<T> implements Source.Partition<T> {
     private void reject(ConsumerRecord<byte[], byte[]> record, Exception cause, Output<T> out) {
         var origin = "offset " + record.offset() + " of " + feed.partition();
         if (cause instanceof PermanentFailure permanent) {
-            throw permanent;
+            throw new PermanentFailure(permanent.operator(), permanent.reason() + " (at " + origin + ")", permanent);
         }
         if (KafkaErrors.isUnrelatedToRecord(cause)) {
             throw new TransientFailure(origin + " cannot be deserialized at the moment: " + cause, cause);

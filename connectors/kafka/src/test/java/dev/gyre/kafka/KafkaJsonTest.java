@@ -69,7 +69,7 @@ class KafkaJsonTest {
         try (var kit = SourceKit.of(source)) {
             assertThatThrownBy(kit::run)
                     .isInstanceOf(PermanentFailure.class)
-                    .hasMessageContainingAll(topic.name(), "java.lang.Runnable");
+                    .hasMessageContainingAll(topic.name(), "java.lang.Runnable", "offset 0");
             assertThat(kit.rejected()).isEmpty();
         }
     }

@@ -13,7 +13,13 @@ record Binding<T>(RegistryClient registry, SchemaLanguage language, Class<T> typ
     /** Returns a schema, or throws a {@link SchemaMismatch} if it is in another language. */
     RegisteredSchema check(RegisteredSchema schema) {
         if (!schema.language().equals(language.name())) {
-            throw new SchemaMismatch("it is a schema of " + schema.language() + ", and not of " + language.name());
+            var remedy = switch (schema.language()) {
+                case "AVRO" -> ". For such a topic, use avro(…)";
+                case "PROTOBUF" -> ". For such a topic, use protobuf(…)";
+                default -> "";
+            };
+            throw new SchemaMismatch(
+                    "it is a schema of " + schema.language() + ", and not of " + language.name() + remedy);
         }
         return schema;
     }

@@ -31,6 +31,15 @@ record DebeziumPlanner(DataType row) implements SchemaLanguage.Planner {
         };
     }
 
+    /** Returns whether a message has the fields of a change event. */
+    static boolean isEvent(Layout message) {
+        return message.asStruct().stream()
+                .flatMap(envelope -> envelope.fields().get().stream())
+                .map(Layout.Field::name)
+                .toList()
+                .containsAll(List.of("op", "before", "after"));
+    }
+
     /** Returns the function that reads a field of an event, which must have a value. */
     private static UnaryOperator<Object> field(Layout message, String name, DataType type, String advice) {
         var field = message.asStruct().stream()

@@ -78,7 +78,7 @@ final class ProtobufLanguage implements SchemaLanguage {
             return encoder(find(messages, (DataType.Struct) type).orElse(messages.getFirst()), type);
         }
         var wrapper = messages.stream()
-                .filter(message -> message.getName().equals(variants.name()))
+                .filter(message -> variants.isNamed(message.getFullName()))
                 .findFirst();
         if (wrapper.isPresent()
                 || variants.members().stream()

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a Protobuf message as a {@link Layout}. A field without presence reads as its zero value if it is not set. A {@code oneof} is
- * also a union: a further field with its name, and a view of a message that has nothing else.
+ * also a union: a further field with its name, and a view of a message that has no other {@code oneof} and requires no field.
  */
 final class ProtobufLayout {
     private static final String WRAPPERS = "google/protobuf/wrappers.proto";
@@ -51,7 +51,7 @@ final class ProtobufLayout {
                                 oneOfs.stream().map(ProtobufLayout::unionField))
                         .toList(),
                 values -> create(message, values));
-        if (oneOfs.size() == 1 && oneOfs.getFirst().getFieldCount() == fields.size()) {
+        if (oneOfs.size() == 1 && fields.stream().noneMatch(FieldDescriptor::isRequired)) {
             return new Layout.Either(struct, union(oneOfs.getFirst()));
         }
         return ProtobufValues.of(struct)
@@ -141,9 +141,15 @@ final class ProtobufLayout {
         }
         return switch (field.getJavaType()) {
             case STRING, BYTE_STRING -> true;
-            case ENUM -> field.getEnumType().getValues().getFirst().getName().matches("(?i).*(UNSPECIFIED|UNKNOWN).*");
+            case ENUM -> unset(field).isPresent();
             default -> false;
         };
+    }
+
+    /** Returns the first value of a field's enum, if by convention that stands for none. */
+    private static Optional<String> unset(FieldDescriptor field) {
+        return Optional.of(field.getEnumType().getValues().getFirst().getName())
+                .filter(name -> name.matches("(?i).*(UNSPECIFIED|UNKNOWN).*"));
     }
 
     /** Returns the names of an enum's value: its own, its aliases, and these without the enum's name, which Protobuf's style puts first. */
@@ -172,7 +178,8 @@ final class ProtobufLayout {
         var key = entry.getFields().get(0);
         var value = entry.getFields().get(1);
         if (!(single(key) instanceof Layout.Single keys && keys.kind() == Scalar.STRING)) {
-            return new Layout.Unsupported("a map with other keys than strings");
+            return new Layout.Unsupported(
+                    "a map with other keys than strings (use a List of records with a key and a value)");
         }
         return new Layout.MapOf(
                 single(value),
@@ -222,6 +229,7 @@ final class ProtobufLayout {
                         field.getEnumType().getValues().stream()
                                 .map(ProtobufLayout::namesOf)
                                 .toList(),
+                        unset(field),
                         value -> ((EnumValueDescriptor) value).getName(),
                         field.getEnumType()::findValueByName);
             case MESSAGE, GROUP -> of(field.getMessageType());

@@ -55,7 +55,7 @@ final class RegistryClient {
 
     private static final int CONFLICT = 409;
     private static final int REPEATS_AFTER_CONFLICT = 2;
-    private static final int QUOTED_CHARS = 400;
+    private static final int QUOTED_CHARS = 1_000;
 
     private final String url;
     private final Optional<Supplier<String>> authorization;
@@ -267,7 +267,7 @@ final class RegistryClient {
                 + switch (status) {
                     case 401, 403 -> ". Check the credentials and their permissions";
                     case CONFLICT ->
-                        ". The schema is not compatible with the earlier ones of the subject. A new component must be Optional or @Nullable";
+                        ". The schema is not compatible with the earlier ones of the subject. Keep their types, and make any new component Optional or @Nullable";
                     case 422 -> ". The schema is invalid";
                     default -> ". Check that the URL is that of Confluent's API";
                 });

@@ -63,10 +63,10 @@ final class RegistryDeserializer<T> implements Deserializer<T> {
     private SchemaLanguage.Decoder decoder(SchemaId id) {
         var schema = binding.registry()
                 .schema(id)
-                .orElseThrow(
-                        () -> new SchemaMismatch(
-                                "the registry at " + binding.registry()
-                                        + " does not have it. Check that the producers use this registry, and that it has not lost data"));
+                .orElseThrow(() -> new SchemaMismatch("the registry at " + binding.registry() + " does not have it. "
+                        + (id.number() == 0
+                                ? "The id 0 suggests another wire format, such as a plain number or an id of eight bytes"
+                                : "Check that the producers use this registry, and that it has not lost data")));
         try {
             return binding.language().decoder(binding.check(schema), planner);
         } catch (SchemaMismatch e) {

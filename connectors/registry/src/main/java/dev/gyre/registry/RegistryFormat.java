@@ -1,5 +1,6 @@
 package dev.gyre.registry;
 
+import dev.gyre.formats.mapping.DataType;
 import dev.gyre.formats.mapping.SchemaMismatch;
 import dev.gyre.stream.api.Change;
 import java.util.Optional;
@@ -60,7 +61,7 @@ public final class RegistryFormat<T> {
         var clean = text.startsWith("\uFEFF") ? text.substring(1) : text;
         try {
             var unused = binding.language()
-                    .encoder(RegisteredSchema.proposed(binding.language().name(), clean), binding.dataType());
+                    .encoder(RegisteredSchema.proposed(binding.language().name(), clean), writtenType());
         } catch (SchemaMismatch e) {
             throw new IllegalArgumentException(
                     "the schema cannot be used for " + binding.type().getSimpleName() + ": " + e.getMessage(), e);
@@ -87,7 +88,7 @@ public final class RegistryFormat<T> {
     }
 
     /**
-     * Returns a format that reads a message only if its type has the record's simple name, or the one that Jackson's {@code JsonTypeName}
+     * Returns a format that reads or writes a message only if its type has the record's simple name, or the one that Jackson's {@code JsonTypeName}
      * gives the record. Any other message {@linkplain #rejectingOtherSchemas does not fit}. By default, it is enough that the fields fit.
      * The records of a sealed interface are always matched by name, and Debezium's rows never.
      *
@@ -139,7 +140,13 @@ public final class RegistryFormat<T> {
     }
 
     Serializer<T> serializer(String suffix, LongSupplier clock) {
-        return new RegistrySerializer<>(binding, schema, subjects(suffix), clock);
+        return new RegistrySerializer<>(binding, writtenType(), schema, subjects(suffix), clock);
+    }
+
+    private DataType writtenType() {
+        return matchesNames && binding.dataType() instanceof DataType.Struct record
+                ? DataType.Variants.of(record)
+                : binding.dataType();
     }
 
     private UnaryOperator<String> subjects(String suffix) {

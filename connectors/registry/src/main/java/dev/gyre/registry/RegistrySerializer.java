@@ -1,5 +1,6 @@
 package dev.gyre.registry;
 
+import dev.gyre.formats.mapping.DataType;
 import dev.gyre.formats.mapping.SchemaMismatch;
 import dev.gyre.registry.RegistryClient.SchemaId;
 import dev.gyre.stream.api.PermanentFailure;
@@ -28,6 +29,7 @@ final class RegistrySerializer<T> implements Serializer<T> {
 
     private final LongSupplier clock;
     private final Binding<T> binding;
+    private final DataType type;
     private final Supplier<Optional<String>> ownSchema;
     private final UnaryOperator<String> subjectOfTopic;
     private final Map<String, Plan> byTopic = new TreeMap<>();
@@ -63,11 +65,13 @@ final class RegistrySerializer<T> implements Serializer<T> {
 
     RegistrySerializer(
             Binding<T> binding,
+            DataType type,
             Supplier<Optional<String>> ownSchema,
             UnaryOperator<String> subjectOfTopic,
             LongSupplier clock) {
         this.clock = clock;
         this.binding = binding;
+        this.type = type;
         this.ownSchema = ownSchema;
         this.subjectOfTopic = subjectOfTopic;
     }
@@ -103,7 +107,7 @@ final class RegistrySerializer<T> implements Serializer<T> {
                     .orElseThrow(() -> registry.failure(
                             "has no schema under the subject " + subject + ". Register one, or pass it to schema(…)"));
             // The check comes first, because later versions of a subject must be compatible even with a wrong one.
-            var encoder = language.encoder(binding.check(schema), binding.dataType());
+            var encoder = language.encoder(binding.check(schema), type);
             int id = schema.isProposed() ? registry.register(subject, language.name(), schema.text()) : schema.id();
             return new Plan(new SchemaId(id, subject), encoder);
         } catch (SchemaMismatch e) {

@@ -42,8 +42,8 @@ public final class SchemaRegistry {
         if (!url.matches("https?://[\\w.:\\[\\]-]+(/[\\w./%~-]*)?")
                 || URI.create(url).getHost() == null) {
             // The message does not repeat the URL, which may hold a secret.
-            throw new IllegalArgumentException(
-                    "a schema registry needs one URL such as http://registry:8081. Pass credentials to basicAuth(…)");
+            throw new IllegalArgumentException("a schema registry needs one URL such as http://registry:8081"
+                    + (url.contains("@") ? ". Pass credentials to basicAuth(…)" : ""));
         }
         return new SchemaRegistry(url.replaceFirst("/+$", ""), Optional.empty(), Optional.empty());
     }

@@ -3,6 +3,7 @@ package dev.gyre.registry;
 import dev.gyre.formats.mapping.DataType;
 import dev.gyre.formats.mapping.Layout;
 import dev.gyre.formats.mapping.Mapping;
+import dev.gyre.formats.mapping.SchemaMismatch;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,7 +35,7 @@ final class ValuePlanner implements SchemaLanguage.Planner {
         if (matchesNames || alternatives.stream().anyMatch(record::isNamed)) {
             return Mapping.reader(DataType.Variants.of(record), message);
         }
-        var plan = Mapping.reader(record, message);
+        var plan = planFields(record, message);
         var names = message.typeNames();
         if (!names.isEmpty() && namesRead.add(Mapping.unqualified(names.getFirst())) && namesRead.size() > 1) {
             log.warn(
@@ -43,5 +44,18 @@ final class ValuePlanner implements SchemaLanguage.Planner {
                     record.name());
         }
         return plan;
+    }
+
+    private static UnaryOperator<Object> planFields(DataType.Struct record, Layout message) {
+        try {
+            return Mapping.reader(record, message);
+        } catch (SchemaMismatch e) {
+            throw DebeziumPlanner.isEvent(message)
+                    ? new SchemaMismatch(
+                            e.getMessage()
+                                    + ". To read the rows in Debezium's events, use changeDeserializer() instead",
+                            e)
+                    : e;
+        }
     }
 }

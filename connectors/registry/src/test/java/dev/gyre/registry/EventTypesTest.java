@@ -114,6 +114,61 @@ class EventTypesTest {
         server.assertEncoding(wrapped, new Wrapped(Optional.empty()), "0208");
     }
 
+    @JsonTypeName("AllTypes")
+    sealed interface Sale {
+        record Placed(long id) implements Sale {}
+    }
+
+    @Test
+    void oneOfIsUnwrappedOnlyInTheMessageWithTheNameOfTheInterface() {
+        int undone = server.add("PROTOBUF", PROTO + "message Undone {" + ONE_OF + "}");
+        var undonePlaced = framed(undone, "0208 0a020803");
+        assertOtherType(registry.protobuf(Event.class), undonePlaced, "If it only wraps these types");
+        assertOtherType(registry.protobuf(Placed.class), undonePlaced, "shop.Undone");
+
+        var sales = registry.protobuf(Sale.class).schema(PROTO + "message AllTypes {" + ONE_OF + "}");
+        server.assertEncoding(sales, new Sale.Placed(3), "0208 0a020803");
+    }
+
+    @Test
+    void wrapperMayGainFields() {
+        var events = registry.protobuf(Event.class).schema(PROTO + "message Event { string trace = 9;" + ONE_OF + "}");
+        server.assertEncoding(events, new Refunded(3), "0208 12020803");
+        assertThat(read(events, framed(1, "0208 12020803 4a0161"))).isEqualTo(new Refunded(3));
+    }
+
+    @Test
+    void recordIsNotWrittenAsAnotherTypeIfNamesMustMatch() {
+        var avro = registry.avro(Placed.class).matchingNames();
+        var protobuf = registry.protobuf(Placed.class).matchingNames();
+        server.assertEncoding(avro, new Placed(3), "06");
+        server.assertEncoding(protobuf.schema(PROTO), new Placed(3), "00 0803");
+
+        assertThatThrownBy(() -> avro.schema(schema("Lost", ""))).hasMessageContaining("the record Lost");
+        var lost = registry.protobuf(Placed.class)
+                .schema("message Lost { optional int64 id = 1; }")
+                .matchingNames();
+        assertThatThrownBy(() -> lost.valueSerializer().serialize("topic", new Placed(3)))
+                .isInstanceOf(PermanentFailure.class)
+                .hasMessageContaining("the record Lost");
+    }
+
+    @Test
+    void mismatchesNameTheRemedyThatFits() {
+        record Coupon(Optional<String> code) {}
+        var envelope = framed(server.add("AVRO", """
+                {"type": "record", "name": "Envelope", "fields": [
+                  {"name": "before", "type": "null"}, {"name": "after", "type": "null"}, {"name": "op", "type": "string"}]}"""), "0263");
+        assertOtherType(registry.avro(Event.class), avro("Lost"), "Add a record");
+        assertOtherType(registry.avro(Coupon.class), avro("Lost"), "neither its name nor any of the fields [id]");
+        assertOtherType(registry.avro(Placed.class), envelope, "changeDeserializer()");
+        assertOtherType(registry.avro(Long.class), avro("Placed"), "keys and values");
+        assertOtherType(registry.protobuf(Placed.class), avro("Placed"), "avro(…)");
+        assertOtherType(registry.avro(Long.class), framed(0, "000001"), "another wire format");
+        assertThatThrownBy(() -> registry.avro(Event.class).schema(schema("Placed", "")))
+                .hasMessageContaining("can be shop.Refunded, but the schema has only the record Placed");
+    }
+
     sealed interface Created {}
 
     interface Payment {

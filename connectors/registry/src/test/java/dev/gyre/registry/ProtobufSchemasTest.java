@@ -5,6 +5,7 @@ import static dev.gyre.registry.FakeRegistry.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.time.LocalTime;
@@ -118,6 +119,46 @@ class ProtobufSchemasTest {
         assertThatThrownBy(() -> serializer.serialize("topic", new Row(Optional.empty(), Optional.of("a"))))
                 .isInstanceOf(SerializationException.class)
                 .hasMessageContaining("Row.count");
+    }
+
+    @Test
+    void unspecifiedEnumIsAnEmptyOptionalUnlessItHasAConstant() {
+        enum Known {
+            UNSPECIFIED,
+            OPEN
+        }
+        record Row(Optional<State> state) {}
+        record Full(Optional<Known> state) {}
+        var schema =
+                PROTO3 + "enum State { STATE_UNSPECIFIED = 0; OPEN = 1; CLOSED = 2; } message Row { State state = 1; }";
+        server.assertEncoding(registry.protobuf(Row.class).schema(schema), new Row(Optional.empty()), "00");
+        server.assertEncoding(registry.protobuf(Row.class).schema(schema), new Row(Optional.of(State.OPEN)), "00 0801");
+        assertThat(read(registry.protobuf(Full.class), framed(1, "00")).state()).contains(Known.UNSPECIFIED);
+    }
+
+    /** Confluent's Java client counts the messages in the text of a schema. */
+    @Test
+    void onlyDeclaredMessagesHaveAnIndex() {
+        record Opened(long id) {}
+        var format = registry.protobuf(Opened.class);
+        var opened = "message Opened { int64 id = 1; } }";
+        server.assertEncoding(
+                format.schema(PROTO3 + "message Account { map<string, string> tags = 1;" + opened),
+                new Opened(1),
+                "040000 0801");
+        server.assertEncoding(format.schema(PROTO3 + """
+                message Account {
+                  repeated TagsEntry tags = 1;
+                  message TagsEntry { option map_entry = true; string key = 1; string value = 2; }
+                """ + opened), new Opened(1), "040002 0801");
+    }
+
+    @Test
+    void ownNameOfAComponentPrecedesItsAlias() {
+        record Row(@JsonAlias("name") String fullName) {}
+        int id = server.add("PROTOBUF", PROTO3 + "message Row { string name = 1; string full_name = 2; }");
+        assertThat(read(registry.protobuf(Row.class), framed(id, "00 0a0161 120162")))
+                .isEqualTo(new Row("b"));
     }
 
     @Test

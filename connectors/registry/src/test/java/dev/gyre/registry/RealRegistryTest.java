@@ -171,7 +171,7 @@ class RealRegistryTest {
         assertThatThrownBy(() ->
                         write(registry.avro(Incompatible.Order.class), "evolving", new Incompatible.Order(2, "b", "c")))
                 .isInstanceOf(PermanentFailure.class)
-                .hasMessageContainingAll("evolving-value", "409", "must be Optional");
+                .hasMessageContainingAll("evolving-value", "409", "new component Optional");
 
         var later = registry.avro(Later.Order.class);
         var recent = write(later, "evolving", new Later.Order(2, "b", Optional.of("c")));

@@ -44,8 +44,7 @@ public sealed interface DataType {
     record Struct(RecordShape shape, List<Field> fields) implements DataType {
         /** Returns the name that {@link JsonTypeName} gives this record, or else its simple name. */
         public String name() {
-            var declared = shape.type().getAnnotation(JsonTypeName.class);
-            return declared == null || declared.value().isEmpty() ? shape.type().getSimpleName() : declared.value();
+            return declaredName(shape.type());
         }
 
         /**
@@ -53,19 +52,38 @@ public sealed interface DataType {
          * record declares one. The simple name counts beside another declared name, because derived schemas have it.
          */
         public boolean isNamed(String fullName) {
-            var unqualified = Mapping.unqualified(fullName);
-            var simple = shape.type().getSimpleName();
-            return name().equals(fullName)
-                    || name().equals(unqualified)
-                    || (simple.equals(unqualified) && !name().endsWith("." + simple));
+            return hasName(shape.type(), fullName);
         }
     }
 
+    private static String declaredName(Class<?> type) {
+        var declared = type.getAnnotation(JsonTypeName.class);
+        return declared == null || declared.value().isEmpty() ? type.getSimpleName() : declared.value();
+    }
+
+    private static boolean hasName(Class<?> type, String fullName) {
+        var name = declaredName(type);
+        var unqualified = Mapping.unqualified(fullName);
+        var simple = type.getSimpleName();
+        return name.equals(fullName)
+                || name.equals(unqualified)
+                || (simple.equals(unqualified) && !name.endsWith("." + simple));
+    }
+
     /** One of several records, which is chosen by the name of a schema's type. It describes a sealed interface. */
-    record Variants(String name, List<Struct> members) implements DataType {
+    record Variants(Class<?> type, List<Struct> members) implements DataType {
         /** Returns the type that is like {@code only}, but fits no type with another name. */
         public static Variants of(Struct only) {
-            return new Variants(only.shape().type().getSimpleName(), List.of(only));
+            return new Variants(only.shape().type(), List.of(only));
+        }
+
+        public String name() {
+            return type.getSimpleName();
+        }
+
+        /** Returns whether a type of a schema has the name of the interface, by the rules of {@link Struct#isNamed}. */
+        public boolean isNamed(String fullName) {
+            return type.isInterface() && hasName(type, fullName);
         }
 
         /** Returns the record that has the name of a type, or else one of its aliases. */
@@ -75,7 +93,7 @@ public sealed interface DataType {
                         .filter(member -> member.isNamed(typeName))
                         .toList();
                 if (named.size() > 1) {
-                    throw new SchemaMismatch("several records of " + name + " match the type " + typeName
+                    throw new SchemaMismatch("several records of " + name() + " match the type " + typeName
                             + "; give each a full name with @JsonTypeName");
                 } else if (named.size() == 1) {
                     return Optional.of(named.getFirst());

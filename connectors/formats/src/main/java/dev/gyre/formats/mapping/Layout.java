@@ -46,9 +46,19 @@ public sealed interface Layout {
      * One of several symbols.
      *
      * @param symbols for each symbol, the name that the functions use, followed by its aliases
+     * @param unset the symbol that stands for no value, if the format has no other way to leave it out
      */
-    record Choice(List<List<String>> symbols, Function<Object, String> decode, Function<String, Object> encode)
+    record Choice(
+            List<List<String>> symbols,
+            Optional<String> unset,
+            Function<Object, String> decode,
+            Function<String, Object> encode)
             implements Layout {
+        /** Creates the layout of symbols that are all values. */
+        public Choice(List<List<String>> symbols, Function<Object, String> decode, Function<String, Object> encode) {
+            this(symbols, Optional.empty(), decode, encode);
+        }
+
         List<String> names() {
             return symbols.stream().map(List::getFirst).toList();
         }

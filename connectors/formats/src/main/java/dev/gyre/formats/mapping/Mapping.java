@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * throws a {@link SchemaMismatch}, and a conversion throws an {@link IllegalArgumentException} that names the component.
  */
 public final class Mapping {
+    /** The name of a key or a value that is not a record, in messages. */
+    static final String WHOLE_VALUE = "the value";
+
     private Mapping() {}
 
     /** A conversion of a value that may be missing. */
@@ -40,21 +43,41 @@ public final class Mapping {
             if (layout.typeNames().isEmpty()) {
                 throw new SchemaMismatch("none of its components is among the fields " + namesOf(fields.get()));
             }
-            return reader(DataType.Variants.of(struct), layout);
+            if (DataType.Variants.of(struct).memberFor(layout).isEmpty()) {
+                throw new SchemaMismatch(nameOf(type) + " shares neither its name nor any of the fields "
+                        + namesOf(fields.get()) + " with the record "
+                        + layout.typeNames().getFirst()
+                        + ". If that is the same type, name it with @JsonTypeName");
+            }
         }
-        return ReadPlan.of(nameOf(type), type, layout);
+        return ReadPlan.of(nameOf(type), type, outermost(type, layout));
     }
 
     /** Returns the function from the values of {@code type} to those of {@code layout}. */
     public static UnaryOperator<Object> writer(DataType type, Layout layout) {
-        return WritePlan.of(nameOf(type), type, layout);
+        return WritePlan.of(nameOf(type), type, outermost(type, layout));
+    }
+
+    /**
+     * Chooses between a whole message and the union in it. It stands for the union only if it has the name of the sealed interface,
+     * because an event of another type may also hold one of the interface's records.
+     */
+    private static Layout outermost(DataType type, Layout layout) {
+        if (!(layout instanceof Layout.Either(Layout.Struct message, Layout.Union union))) {
+            return layout;
+        }
+        return type instanceof DataType.Variants variants
+                        && message.names().stream().anyMatch(variants::isNamed)
+                        && variants.memberFor(message).isEmpty()
+                ? union
+                : message;
     }
 
     private static String nameOf(DataType type) {
         return switch (type) {
             case DataType.Struct struct -> struct.shape().type().getSimpleName();
             case DataType.Variants variants -> variants.name();
-            default -> "the value";
+            default -> WHOLE_VALUE;
         };
     }
 
@@ -63,23 +86,26 @@ public final class Mapping {
         return fullName.substring(fullName.lastIndexOf('.') + 1);
     }
 
-    /** Returns the field that a component stands for. One with exactly the component's name comes first, and a field's alias last. */
+    /**
+     * Returns the field that a component stands for. One with exactly the component's name comes first, then one that differs in letter
+     * case or separators, then one with an alias of the component, and last one that has a matching alias itself.
+     */
     public static Optional<Layout.Field> fieldOf(DataType.Field component, List<Layout.Field> fields) {
-        var named =
-                fields.stream().filter(field -> component.matches(field.name())).toList();
-        var matching = named.isEmpty()
-                ? fields.stream()
-                        .filter(field -> field.aliases().stream().anyMatch(component::matches))
-                        .toList()
-                : named;
-        var exact = matching.stream()
-                .filter(field -> field.name().equals(component.name()))
-                .findFirst();
-        if (exact.isEmpty() && matching.size() > 1) {
-            throw new SchemaMismatch("the component " + component.name() + " matches the fields " + namesOf(matching)
-                    + "; choose one with @JsonProperty");
+        var key = FieldNames.key(component.name());
+        for (var rule : List.<Predicate<Layout.Field>>of(
+                field -> field.name().equals(component.name()),
+                field -> FieldNames.key(field.name()).equals(key),
+                field -> component.matches(field.name()),
+                field -> field.aliases().stream().anyMatch(component::matches))) {
+            var matching = fields.stream().filter(rule).toList();
+            if (matching.size() > 1 && !matching.getFirst().name().equals(component.name())) {
+                throw new SchemaMismatch("the component " + component.name() + " matches the fields "
+                        + namesOf(matching) + "; choose one with @JsonProperty");
+            } else if (!matching.isEmpty()) {
+                return Optional.of(matching.getFirst());
+            }
         }
-        return exact.or(() -> matching.stream().findFirst());
+        return Optional.empty();
     }
 
     static List<String> namesOf(List<Layout.Field> fields) {

@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -108,12 +109,28 @@ final class ReadPlan {
 
     private static Mapping.Step slot(String where, DataType.Slot slot, Layout layout) {
         var convert = of(where, slot.type(), layout);
+        var isUnset = unset(slot, layout);
         return value -> {
             if (value == null && slot.isRequired()) {
                 throw new IllegalArgumentException(where + " has no value; declare it Optional or @Nullable");
             }
-            return slot.wrap(value == null ? null : convert.apply(value));
+            return slot.wrap(value == null || isUnset.test(value) ? null : convert.apply(value));
         };
+    }
+
+    /** Returns the test for a symbol that stands for no value, if the slot may be empty and its enum has no constant for that. */
+    private static Predicate<Object> unset(DataType.Slot slot, Layout layout) {
+        if (!slot.isRequired()
+                && slot.type() instanceof DataType.Choice choice
+                && layout instanceof Layout.OrNull(Layout.Choice stored)) {
+            for (var names : stored.symbols()) {
+                if (stored.unset().equals(Optional.of(names.getFirst()))
+                        && constant(choice, names).isEmpty()) {
+                    return value -> stored.decode().apply(value).equals(names.getFirst());
+                }
+            }
+        }
+        return value -> false;
     }
 
     private static UnaryOperator<Object> struct(DataType.Struct struct, List<Layout.Field> fields) {
@@ -151,8 +168,9 @@ final class ReadPlan {
             };
         }
         if (component.slot().isRequired()) {
-            throw new SchemaMismatch(where + " is not among the fields " + Mapping.namesOf(fields)
-                    + ". Declare it Optional or @Nullable, or give it the field's name with @JsonAlias");
+            throw new SchemaMismatch(
+                    where + " is not among the fields " + Mapping.namesOf(fields)
+                            + ". Give it the name of its field, also with @JsonAlias. If it may have none, declare it Optional or @Nullable");
         }
         return stored -> component.slot().wrap(null);
     }

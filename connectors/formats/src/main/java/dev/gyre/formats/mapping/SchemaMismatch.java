@@ -13,16 +13,40 @@ public final class SchemaMismatch extends RuntimeException {
     }
 
     static SchemaMismatch of(String where, DataType type, Layout layout) {
+        var remedy = where.equals(Mapping.WHOLE_VALUE)
+                ? "Check that keys and values each have their own format"
+                : layout instanceof Layout.Union
+                        ? "A union needs a sealed interface of records; otherwise leave the component out"
+                        : "Change the type of the component";
         return new SchemaMismatch(where + " is " + describe(type) + " in the program, but " + describe(layout)
-                + " in the schema. Change the type of the component");
+                + " in the schema. " + remedy);
     }
 
+    /** Returns the mismatch of a stored type that has the name of none of the records. */
     static SchemaMismatch ofName(String where, DataType.Variants type, Layout layout) {
-        return new SchemaMismatch(
-                where + " can be "
-                        + type.members().stream().map(DataType.Struct::name).toList()
-                        + " in the program, but is " + describe(layout)
-                        + " in the schema. Use a sealed interface with a record for each type, or give a record that name with @JsonTypeName");
+        return new SchemaMismatch(where + " can be "
+                + type.members().stream().map(DataType.Struct::name).toList() + " in the program, but is "
+                + describe(layout) + " in the schema. " + remedyForName(type, layout));
+    }
+
+    private static String remedyForName(DataType.Variants type, Layout layout) {
+        if (layout instanceof Layout.Union) {
+            return "Name the records with @JsonTypeName, or use an Optional component for each field of a oneof";
+        }
+        boolean hasUnion = layout.asStruct().stream()
+                .flatMap(struct -> struct.fields().get().stream())
+                .anyMatch(field -> field.layout() instanceof Layout.OrNull(Layout.Union union));
+        return (type.type().isInterface()
+                        ? "Add a record with that name to " + type.name()
+                        : "Use a sealed interface with a record for each type")
+                + ", or give a record that name with @JsonTypeName"
+                + (hasUnion ? ". If it only wraps these types, give that name to the interface" : "");
+    }
+
+    /** Returns the mismatch of a record for which a schema has no type to write it as. */
+    static SchemaMismatch ofMember(String where, DataType.Struct member, Layout layout) {
+        return new SchemaMismatch(where + " can be " + member.name() + ", but the schema has only " + describe(layout)
+                + ". Add the type to the schema, or name the record with @JsonTypeName");
     }
 
     private static String describe(DataType type) {

@@ -49,8 +49,7 @@ final class TypeAnalysis {
         }
         if (type.isInterface() && type.isSealed()) {
             return new DataType.Variants(
-                    type.getSimpleName(),
-                    recordsOf(type).distinct().map(this::struct).toList());
+                    type, recordsOf(type).distinct().map(this::struct).toList());
         }
         var kind = Scalar.of(type).orElseThrow(() -> unsupported(type, where));
         if (size == null) {

@@ -53,6 +53,7 @@ final class WritePlan {
                 yield value -> stored.encode().apply(Mapping.each((Map<?, ?>) value, step));
             }
             case Layout.Struct stored when type instanceof DataType.Struct struct -> struct(struct, stored);
+            case Layout.Struct stored when type instanceof DataType.Variants variants -> only(where, variants, stored);
             case Layout.Either views -> Mapping.either(type, views, view -> of(where, type, view));
             case Layout.Union stored
             when type instanceof DataType.Struct struct -> union(where, DataType.Variants.of(struct), stored);
@@ -76,12 +77,23 @@ final class WritePlan {
         for (var member : type.members()) {
             int index = members.indexOf(Optional.of(member));
             if (index < 0) {
-                throw SchemaMismatch.ofName(where, DataType.Variants.of(member), stored);
+                throw SchemaMismatch.ofMember(where, member, stored);
             }
             var branch = branches.get(index);
             plans.put(member.shape().type(), of(where, member, branch.layout()).andThen(branch.wrap()));
         }
         return value -> Objects.requireNonNull(plans.get(value.getClass())).apply(value);
+    }
+
+    /** Plans for a schema with one record, which can hold only the variant with its name. */
+    private static UnaryOperator<Object> only(String where, DataType.Variants type, Layout.Struct stored) {
+        var named = type.memberFor(stored);
+        for (var member : type.members()) {
+            if (!named.equals(Optional.of(member))) {
+                throw SchemaMismatch.ofMember(where, member, stored);
+            }
+        }
+        return struct(named.orElseThrow(), stored);
     }
 
     private static Mapping.Step slot(String where, DataType.Slot slot, Layout layout) {
