@@ -54,6 +54,18 @@ class KafkaSoakTest {
     /** Long enough that no node is suspected while a broker starts on the same machine. */
     private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(15);
 
+    /**
+     * A dead broker stalls the partitions that it follows until their leaders drop it, after one and a half times this. They answer
+     * meanwhile, and so would rightly become idle.
+     */
+    private static final Duration REPLICA_LAG = Duration.ofSeconds(4);
+
+    /** Longer than that stall, and shorter than the outage of a leader, during which a partition must not become idle. */
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(14);
+
+    /** The time after which the partitions of a dead broker get new leaders. */
+    private static final Duration BROKER_SESSION = Duration.ofSeconds(20);
+
     @SuppressWarnings("NullAway.Init") // set before all tests
     private static BrokerProcesses brokers;
 
@@ -69,6 +81,8 @@ class KafkaSoakTest {
         brokers = new BrokerProcesses(
                 data,
                 Map.of(
+                        "replica.lag.time.max.ms", String.valueOf(REPLICA_LAG.toMillis()),
+                        "broker.session.timeout.ms", String.valueOf(BROKER_SESSION.toMillis()),
                         "offsets.retention.minutes", "1",
                         "offsets.retention.check.interval.ms", "1000",
                         "transactional.id.expiration.ms", "20000",
@@ -164,7 +178,7 @@ class KafkaSoakTest {
         try (var cluster = start(() -> Job.named("copy", flow -> {
             var numbers = flow.source("in", source())
                     .assignMillis(Long::parseLong)
-                    .idleAfter(Duration.ofSeconds(5))
+                    .idleAfter(IDLE_TIMEOUT)
                     .inOrder();
             numbers.sink("out", sink().timestamps(RecordTime.WRITE_TIME)); // retention would delete those of 1970
             numbers.keyBy("all", number -> "all")
