@@ -141,6 +141,39 @@ class SourceContractTest {
         return Objects.requireNonNull(status.sources()).getFirst();
     }
 
+    /** The control log takes 500 partitions with each entry. */
+    @ParameterizedTest
+    @ValueSource(ints = {1_500, 1_001})
+    void watermarkWaitsForAllPartitionsOfALongFirstListing(int partitions) {
+        IntStream.range(0, partitions).forEach(partition -> source.append("p" + partition, 0L, 1L));
+        simulate(job(time -> time), script -> script.at(0, () -> {
+            assertThat(late).isEmpty();
+            assertThat(windows).containsExactly((long) partitions);
+        }));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1_001})
+    void watermarkWaitsForTheListingOfEachRunOfABoundedSource(int partitions) {
+        source.isBounded = true;
+        IntStream.range(0, partitions).forEach(partition -> source.append("old" + partition, 0L, 1L));
+        simulate(job(time -> time), script -> {
+            script.at(0, () -> {
+                assertThat(windows).containsExactly((long) partitions, (long) partitions);
+                windows.clear();
+                IntStream.range(0, partitions).forEach(partition -> {
+                    source.append("old" + partition, 3L);
+                    source.append("new" + partition, 2L, 3L);
+                });
+            });
+            script.call(1, "n0", new JobControl.ResumeJob(), reply -> {});
+            script.at(5, () -> {
+                assertThat(late).isEmpty();
+                assertThat(windows).containsExactly((long) partitions, 2L * partitions);
+            });
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void outageIsNotIdlenessEvenIfThePartitionWasIdleBefore(boolean wasIdle) {

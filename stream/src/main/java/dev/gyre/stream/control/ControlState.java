@@ -384,7 +384,10 @@ public final class ControlState {
         return job.partitions.areAssigned(source);
     }
 
-    /** Returns whether each known unfinished partition of a source has a worker, while more may still be discovered. */
+    /**
+     * Returns whether the {@linkplain #hasFirstListing first listing} of a source is complete and each of its unfinished
+     * partitions has a worker, while more may still be discovered. Until then, the watermark waits.
+     */
     public boolean areAssignedSoFar(String source) {
         return job.partitions.areAssignedSoFar(source);
     }

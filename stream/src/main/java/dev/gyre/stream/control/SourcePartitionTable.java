@@ -292,7 +292,7 @@ final class SourcePartitionTable {
     }
 
     boolean areAssignedSoFar(String name) {
-        return isListed(name) && !isClosed(name) && !source(name).owners.containsValue(NOBODY);
+        return hasFirstListing(name) && !isClosed(name) && !source(name).owners.containsValue(NOBODY);
     }
 
     boolean isPolledBy(PartitionId id, int worker) {

@@ -130,7 +130,9 @@ final class PartitionDiscovery {
             if (state.hasFirstListing(name) && !source.remembersPartitions()) {
                 dropUnknown(worker.restored(), name);
             }
-            worker.partitionsAssigned(name, state.areAssigned(name), state.areAssignedSoFar(name));
+            // A bounded source that is open awaits the listing of this run, which may add older records.
+            boolean mayGrow = source.listedEvery().isPresent() && state.areAssignedSoFar(name);
+            worker.partitionsAssigned(name, state.areAssigned(name), mayGrow);
         });
     }
 
