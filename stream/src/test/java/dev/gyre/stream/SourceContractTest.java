@@ -146,10 +146,12 @@ class SourceContractTest {
     @ValueSource(ints = {1_500, 1_001})
     void watermarkWaitsForAllPartitionsOfALongFirstListing(int partitions) {
         IntStream.range(0, partitions).forEach(partition -> source.append("p" + partition, 0L, 1L));
-        simulate(job(time -> time), script -> script.at(0, () -> {
-            assertThat(late).isEmpty();
-            assertThat(windows).containsExactly((long) partitions);
-        }));
+        simulate(
+                job(time -> time),
+                script -> script.at(0, () -> {
+                    assertThat(late).isEmpty();
+                    assertThat(windows).containsExactly((long) partitions);
+                }));
     }
 
     @ParameterizedTest

@@ -7,10 +7,12 @@ import static org.awaitility.Awaitility.await;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.JobSettings;
 import dev.gyre.stream.LocalJob;
+import dev.gyre.stream.api.Source;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.snapshot.MemoryBuckets;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Counts the requests, and the bytes of the snapshots, of a source that follows a bucket. */
+/** Counts the requests, and the bytes of the snapshots, of a source that follows a bucket or a folder. */
 @Timeout(120)
 class FilePositionCostTest {
     private static final int ROUNDS = 6;
@@ -35,13 +37,19 @@ class FilePositionCostTest {
     /** The sizes of all parts that have been seen, by name. */
     private final TreeMap<String, Integer> parts = new TreeMap<>();
 
+    private static String name(int file) {
+        return "part-%012x-00000.log".formatted(file * 0x9e3779b1L);
+    }
+
     private void add(int file) {
-        var name = "part-%012x-00000.log".formatted(file * 0x9e3779b1L);
-        input.open().put(name, List.of(ByteBuffer.wrap("line\n".getBytes(UTF_8))));
+        input.open().put(name(file), List.of(ByteBuffer.wrap("line\n".getBytes(UTF_8))));
     }
 
     private LocalJob start(JobSettings settings) throws InterruptedException {
-        var source = CompleteFiles.in(input).following(Duration.ofMillis(20)).lines();
+        return start(CompleteFiles.in(input).following(Duration.ofMillis(20)).lines(), settings);
+    }
+
+    private LocalJob start(Source<String> source, JobSettings settings) throws InterruptedException {
         var job = Job.named(
                 "count",
                 flow -> flow.source("files", source)
@@ -56,7 +64,7 @@ class FilePositionCostTest {
     }
 
     private void awaitLines(long expected) {
-        await().pollInterval(Duration.ofMillis(2)).until(() -> lines.get() == expected);
+        await().pollInterval(Duration.ofMillis(2)).atMost(Duration.ofMinutes(1)).until(() -> lines.get() == expected);
     }
 
     /** Takes a snapshot, and returns the bytes of its new parts. */
@@ -104,5 +112,25 @@ class FilePositionCostTest {
             assertThat(count).hasValue(files + ROUNDS + 1);
         }
         assertThat(reads).as("a restart reads only the new file").hasValue(files + ROUNDS + 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {500, 5_000})
+    void snapshotsDoNotGrowWithTheTextFilesThatAreFollowed(int files, @TempDir Path folder) throws Exception {
+        for (int file = 0; file < files; file++) {
+            Files.writeString(folder.resolve(name(file)), "line\n");
+        }
+        var source = TextFiles.in(folder).following(Duration.ofMillis(200));
+        try (var running = start(source, JobSettings.workers(1).withSnapshots(snapshots))) {
+            awaitLines(files);
+            assertThat(snapshot(running)).isGreaterThan(30L * files);
+            snapshot(running);
+            assertThat(snapshot(running)).as("idle").isZero();
+            for (int round = 1; round <= ROUNDS; round++) {
+                Files.writeString(folder.resolve(name(files + round)), "line\n");
+                awaitLines(files + round);
+                assertThat(snapshot(running)).as("after a new file").isBetween(100L, 8_000L);
+            }
+        }
     }
 }
