@@ -115,6 +115,10 @@ class ReadCostTest {
     }
 
     private void assertFindsTen(long first, LocalJob running, Query<? extends Map<?, Document>> query) {
+        assertFindsTen(first, running, query, 700_000);
+    }
+
+    private void assertFindsTen(long first, LocalJob running, Query<? extends Map<?, Document>> query, long maxBytes) {
         bucket.requests.clear();
         bucket.fileBytes.set(0);
         Documents.CREATED.set(0);
@@ -122,7 +126,7 @@ class ReadCostTest {
                 .containsExactlyElementsOf(
                         LongStream.range(first, first + 10).boxed().toList());
         assertThat(Documents.CREATED.get()).isBetween(10L, 60L);
-        assertThat(bucket.fileBytes.get()).isLessThan(700_000);
+        assertThat(bucket.fileBytes.get()).isLessThan(maxBytes);
         assertThat(bucket.requests).hasSizeLessThan(50);
     }
 
@@ -146,17 +150,21 @@ class ReadCostTest {
         }
     }
 
+    /**
+     * The ints and strings of a range are scattered over their file. Reads that overlap in time share a request across gaps of up to
+     * 256 KiB, so their limits allow for such gaps, and only a large state (12 MB) shows that the rest is not read.
+     */
     @ParameterizedTest
     @CsvSource({
-        "long, 2000, 2",
-        "long, 20000, 2",
-        "long, 2000, 20",
-        "int, 2000, 2",
-        "string, 2000, 2",
-        "string, 20000, 2",
-        "record, 2000, 2"
+        "long, 2000, 2, 700000",
+        "long, 20000, 2, 700000",
+        "long, 2000, 20, 700000",
+        "int, 20000, 2, 3000000",
+        "string, 20000, 2, 1200000",
+        "record, 2000, 2, 700000"
     })
-    void rangeOfKeysReadsOnlyItsValues(String type, int rows, int snapshots) throws InterruptedException {
+    void rangeOfKeysReadsOnlyItsValues(String type, int rows, int snapshots, long maxBytes)
+            throws InterruptedException {
         LongFunction<Object> key = number -> switch (type) {
             case "long" -> (Object) (number - 1005);
             case "int" -> (Object) (int) (number * 100);
@@ -170,7 +178,10 @@ class ReadCostTest {
             commit(snapshots, rows, running);
             var from = KeyRange.all().from(key.apply(1000));
             assertFindsTen(
-                    1000, running, Query.range("last", from.to(key.apply(1009))).map(Object.class, Document.class));
+                    1000,
+                    running,
+                    Query.range("last", from.to(key.apply(1009))).map(Object.class, Document.class),
+                    maxBytes);
             assertThat(ask(running, Query.range("last", from.limit(300)).map(Object.class, Document.class))
                             .orElseThrow()
                             .keySet())
