@@ -12,6 +12,7 @@ import dev.hardwood.schema.SchemaNode;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ record ReadSchema(StoredCalendar calendar) {
         return switch (node) {
             case SchemaNode.PrimitiveNode primitive -> primitive(primitive);
             case SchemaNode.GroupNode list when list.isList() -> listOf(list.getListElement());
-            case SchemaNode.GroupNode map when map.isMap() -> map(map);
+            case SchemaNode.GroupNode map when map.isMap() -> new Layout.Either(entries(map), map(map));
             case SchemaNode.GroupNode struct
             when struct.isStruct() -> new Layout.Struct(() -> fields(struct), values -> values);
             case SchemaNode.GroupNode other -> new Layout.Unsupported(String.valueOf(other.logicalType()));
@@ -44,10 +45,24 @@ record ReadSchema(StoredCalendar calendar) {
         return new Layout.ListOf(of(element), value -> ((PqList) value).values(), elements -> elements);
     }
 
+    /** Describes a map as a list of records with a key and a value, which works for keys of any type. */
+    private Layout entries(SchemaNode.GroupNode map) {
+        var fields = new ArrayList<Layout.Field>();
+        fields.add(new Layout.Field("key", of(map.getMapKey()), entry -> ((PqMap.Entry) entry).getKey()));
+        if (map.getMapValue() != null) {
+            fields.add(new Layout.Field("value", of(map.getMapValue()), entry -> ((PqMap.Entry) entry).getValue()));
+        }
+        return new Layout.ListOf(
+                new Layout.Struct(() -> fields, values -> values),
+                value -> ((PqMap) value).getEntries(),
+                entries -> entries);
+    }
+
     private Layout map(SchemaNode.GroupNode map) {
         if (map.getMapValue() == null
                 || !(of(map.getMapKey()) instanceof Layout.Single key && key.kind() == Scalar.STRING)) {
-            return new Layout.Unsupported("a map without values or with other keys than strings");
+            return new Layout.Unsupported(
+                    "a map without values or with other keys than strings (use a List of records with a key and a value)");
         }
         return new Layout.MapOf(
                 of(map.getMapValue()),
@@ -74,6 +89,8 @@ record ReadSchema(StoredCalendar calendar) {
             case LogicalType.TimeType time -> new Layout.Single(Scalar.TIME);
             case LogicalType.TimestampType time ->
                 time.isAdjustedToUTC() ? instant(false) : new Layout.Single(Scalar.LOCAL_TIMESTAMP);
+            case LogicalType.GeometryType shape -> new Layout.Single(Scalar.BYTES);
+            case LogicalType.GeographyType shape -> new Layout.Single(Scalar.BYTES);
             case LogicalType.NullType nothing -> new Layout.Nothing();
             default -> new Layout.Unsupported(node.logicalType().toString());
         };

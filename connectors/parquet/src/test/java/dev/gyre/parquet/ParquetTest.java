@@ -190,6 +190,36 @@ class ParquetTest {
 
     @Test
     @Needs(Program.DUCKDB)
+    void mapWithOtherKeysThanStringsIsAListOfEntries() throws Exception {
+        record Count(int key, Optional<String> value) {}
+        record Day(LocalDate key, Line value) {}
+        record AsLists(List<Count> counts, List<Day> days) {}
+        record AsMap(Map<String, String> counts) {}
+        writeWithDuckDb(
+                "SELECT MAP {7: 'a', -1: NULL} AS counts, MAP {DATE '2026-03-01': {'sku': 'b', 'count': 2}} AS days",
+                "");
+
+        assertThat(read(AsLists.class))
+                .containsExactly(new AsLists(
+                        List.of(new Count(7, Optional.of("a")), new Count(-1, Optional.empty())),
+                        List.of(new Day(LocalDate.parse("2026-03-01"), new Line("b", Optional.of(2))))));
+        assertThatThrownBy(() -> read(AsMap.class)).hasMessageContainingAll("AsMap.counts", "a List of records");
+    }
+
+    @Test
+    @Needs(Program.DUCKDB)
+    void geometryIsReadAsWellKnownBinary() throws Exception {
+        @SuppressWarnings("ArrayRecordComponent")
+        record Place(byte[] shape) {}
+        writeWithDuckDb("SELECT 'POINT (1 2)'::GEOMETRY AS shape", ", GEOPARQUET_VERSION 'V2'");
+
+        assertThat(read(Place.class))
+                .extracting(place -> HexFormat.of().formatHex(place.shape()))
+                .containsExactly("0101000000000000000000f03f0000000000000040");
+    }
+
+    @Test
+    @Needs(Program.DUCKDB)
     void readingResumesWithinAndBetweenRowGroups() throws Exception {
         writeWithDuckDb("SELECT range AS id, 'page ' || range % 7 AS page FROM range(5000)", ", ROW_GROUP_SIZE 2048");
         try (var kit = kit(Click.class)) {
