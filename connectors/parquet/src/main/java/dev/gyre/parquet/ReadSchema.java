@@ -34,6 +34,10 @@ record ReadSchema(StoredCalendar calendar) {
         return switch (node) {
             case SchemaNode.PrimitiveNode primitive -> primitive(primitive);
             case SchemaNode.GroupNode list when list.isList() -> listOf(list.getListElement());
+            // Hardwood returns only one leaf of a nested key.
+            case SchemaNode.GroupNode map
+            when map.isMap() && map.getMapKey() instanceof SchemaNode.GroupNode ->
+                new Layout.Unsupported("a map whose keys are records, lists or maps");
             case SchemaNode.GroupNode map when map.isMap() -> new Layout.Either(entries(map), map(map));
             case SchemaNode.GroupNode struct
             when struct.isStruct() -> new Layout.Struct(() -> fields(struct), values -> values);
@@ -45,7 +49,7 @@ record ReadSchema(StoredCalendar calendar) {
         return new Layout.ListOf(of(element), value -> ((PqList) value).values(), elements -> elements);
     }
 
-    /** Describes a map as a list of records with a key and a value, which works for keys of any type. */
+    /** Describes a map as a list of records with a key and a value, which also works for other keys than strings. */
     private Layout entries(SchemaNode.GroupNode map) {
         var fields = new ArrayList<Layout.Field>();
         fields.add(new Layout.Field("key", of(map.getMapKey()), entry -> ((PqMap.Entry) entry).getKey()));

@@ -195,6 +195,8 @@ class ParquetTest {
         record Day(LocalDate key, Line value) {}
         record AsLists(List<Count> counts, List<Day> days) {}
         record AsMap(Map<String, String> counts) {}
+        record Misnamed(int number, Optional<String> value) {}
+        record WithMisnamed(List<Misnamed> counts) {}
         writeWithDuckDb(
                 "SELECT MAP {7: 'a', -1: NULL} AS counts, MAP {DATE '2026-03-01': {'sku': 'b', 'count': 2}} AS days",
                 "");
@@ -204,6 +206,21 @@ class ParquetTest {
                         List.of(new Count(7, Optional.of("a")), new Count(-1, Optional.empty())),
                         List.of(new Day(LocalDate.parse("2026-03-01"), new Line("b", Optional.of(2))))));
         assertThatThrownBy(() -> read(AsMap.class)).hasMessageContainingAll("AsMap.counts", "a List of records");
+        assertThatThrownBy(() -> read(WithMisnamed.class)).hasMessageContainingAll("Misnamed.number", "[key, value]");
+    }
+
+    @Test
+    @Needs(Program.DUCKDB)
+    void mapWithNestedKeysFailsOnlyARecordThatHasIt() throws Exception {
+        record Entry(Line key, String value) {}
+        record Row(long id, List<Entry> names) {}
+        record Id(long id) {}
+        writeWithDuckDb("SELECT 1 AS id, MAP {{'sku': 'b', 'count': 2}: 'a'} AS names", "");
+
+        assertThatThrownBy(() -> read(Row.class))
+                .isInstanceOf(PermanentFailure.class)
+                .hasMessageContainingAll("Row.names", "keys are records, lists or maps");
+        assertThat(read(Id.class)).containsExactly(new Id(1));
     }
 
     @Test

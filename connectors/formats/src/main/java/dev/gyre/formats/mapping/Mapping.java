@@ -143,7 +143,9 @@ public final class Mapping {
             try {
                 return planner.apply(views.other());
             } catch (SchemaMismatch second) {
-                throw type instanceof DataType.Struct ? first : second;
+                boolean isPreferredMeant = type instanceof DataType.Struct
+                        || (type instanceof DataType.ListOf && views.preferred() instanceof Layout.ListOf);
+                throw isPreferredMeant ? first : second;
             }
         }
     }
