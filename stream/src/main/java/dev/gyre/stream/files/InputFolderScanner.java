@@ -52,6 +52,8 @@ public final class InputFolderScanner {
     private final FileNameFilter filter;
     private final TreeSet<Path> warnedAbout = new TreeSet<>();
     private @Nullable Listing latest;
+    /** Whether any listing has had an input file. */
+    private boolean hasFoundInput;
     /** The files that {@link #names} has returned last, and that no reader has looked for yet. */
     private TreeSet<String> unopened = new TreeSet<>();
     /** The files that {@link #newNames} has returned last. */
@@ -132,6 +134,7 @@ public final class InputFolderScanner {
         });
         warnAbout(listing.skipped);
         latest = listing;
+        hasFoundInput |= !listing.files.isEmpty();
         return listing;
     }
 
@@ -144,6 +147,9 @@ public final class InputFolderScanner {
 
         /** The entries that may be meant as input but are not listed, with the reasons. */
         final TreeMap<Path, String> skipped = new TreeMap<>();
+
+        /** A file that the patterns leave out. */
+        Optional<Path> unselected = Optional.empty();
 
         private final Map<Twins, Boolean> compared = new LinkedHashMap<>();
         private final TreeMap<Path, FileStat> folders = new TreeMap<>();
@@ -168,8 +174,10 @@ public final class InputFolderScanner {
                     skipped.put(file, FileNameFilter.FOLDER_NOT_ENTERED);
                 }
                 noteTableMetadata(file);
+            } else if (!filter.selects(relative)) {
+                unselected = unselected.or(() -> Optional.of(relative));
             } else if (!filter.lists(relative)) {
-                if (attributes.isRegularFile() && attributes.size() > 0 && filter.selects(relative)) {
+                if (attributes.isRegularFile() && attributes.size() > 0) {
                     FileNameFilter.reasonToSkip(FileNameFilter.nameOf(file))
                             .ifPresent(why -> skipped.put(
                                     file,
@@ -295,10 +303,20 @@ public final class InputFolderScanner {
         }
     }
 
-    /** Returns a summary of the entries that the latest listing has skipped, if there are any. */
+    /**
+     * Returns a summary of the entries that the latest listing has skipped, or else a warning if the patterns have
+     * never selected a file.
+     */
     public synchronized Optional<Problem> warning() {
-        if (latest == null || latest.skipped.isEmpty()) {
+        if (latest == null) {
             return Optional.empty();
+        }
+        if (latest.skipped.isEmpty()) {
+            return latest.unselected
+                    .filter(file -> !hasFoundInput)
+                    .map(file -> OperatorProblem.NO_INPUT_FILES.problem(
+                            "finds no files in " + path + ", because the patterns leave out all of them, such as "
+                                    + file + ". Check matching(…) and excluding(…)"));
         }
         var first = latest.skipped.firstEntry();
         int others = latest.skipped.size() - 1;

@@ -130,6 +130,24 @@ class FileSourceTest {
     }
 
     @Test
+    void patternsThatHaveNeverSelectedAFileCauseANotice() throws IOException {
+        create("a.txt");
+        var files = TextFiles.in(inbox).matching("*.csv");
+        assertThat(files.partitions()).isEmpty();
+        assertThat(files.sourceFindings())
+                .singleElement()
+                .returns(OperatorProblem.NO_INPUT_FILES.id(), Problem::code)
+                .asString()
+                .contains(inbox.toString(), "a.txt");
+
+        create("b.csv");
+        assertThat(files.partitions()).containsExactly("b.csv");
+        Files.delete(inbox.resolve("b.csv"));
+        assertThat(files.partitions()).isEmpty();
+        assertThat(files.sourceFindings()).isEmpty();
+    }
+
+    @Test
     void outputOfSparkStreamingIsReadWithAWarning() throws IOException {
         create("part-0.json", "_spark_metadata/0");
         for (var files : List.of(TextFiles.in(inbox), TextFiles.in(inbox).recursive())) {
