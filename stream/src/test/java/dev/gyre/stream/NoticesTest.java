@@ -113,7 +113,8 @@ class NoticesTest {
                 .returns(OperatorProblem.LATE_RECORDS_DROPPED.id(), Problem::code)
                 .asString()
                 .contains(
-                        "2 records of \"count\" were late and were dropped, most recently one with timestamp 2026-01-01T00:00:03Z");
+                        "2 records of \"count\" were late and were dropped, most recently one with timestamp 2026-01-01T00:00:03Z",
+                        "at watermark 2026-01-01T00:01:39.999999999Z");
     }
 
     @Test

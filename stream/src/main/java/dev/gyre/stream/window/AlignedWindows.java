@@ -63,7 +63,7 @@ public final class AlignedWindows extends EventTimeOperator<AlignedWindowState> 
         if (only != null) {
             add(group, only, key, hash, value);
         } else if (group.selected.length == 0) {
-            handleLate(key, hash, value, time);
+            handleLate(group, key, hash, value, time);
         } else {
             var corrected = group.selected[0];
             fire(corrected, key, hash, add(group, corrected.table, key, hash, value));

@@ -73,9 +73,23 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
 
     private long late;
     private long dropped;
-    private long lastDroppedTime;
+    private @Nullable Dropped lastDropped;
     /** An empty group that is as far in time as any that was re-keyed, so that nothing closed opens again. */
     private @Nullable G furthestMoved;
+
+    /**
+     * A dropped record, and the watermark that its key group had then.
+     *
+     * @param isAggregate whether it stands for several records, in which case its time is the last of their window
+     */
+    private record Dropped(long time, boolean isAggregate, long watermark) {
+        String describe() {
+            return (isAggregate
+                            ? "one of the window up to " + EventTime.instant(time)
+                            : "one with timestamp " + EventTime.instant(time))
+                    + (watermark == NO_TIME ? "" : " at watermark " + EventTime.instant(watermark));
+        }
+    }
 
     /** The state of one key group. It is written as its watermark, followed by its content. */
     abstract static class TimedGroup implements GroupState {
@@ -301,12 +315,12 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
     }
 
     /** Diverts or drops a late record of the only input. */
-    final void handleLate(Object key, int hash, Object value, long time) {
-        handleLate(0, key, hash, value, time);
+    final void handleLate(G group, Object key, int hash, Object value, long time) {
+        handleLate(group, 0, key, hash, value, time);
     }
 
     /** Diverts or drops a late record of the given input. */
-    final void handleLate(int side, Object key, int hash, Object value, long time) {
+    final void handleLate(G group, int side, Object key, int hash, Object value, long time) {
         long records = value instanceof PreAggregatedValue partial ? partial.records() : 1;
         late += records;
         if (divertedInputs.contains(side)) {
@@ -314,22 +328,20 @@ public abstract class EventTimeOperator<G extends EventTimeOperator.TimedGroup> 
             next.record(key, hash, new LateRecord(value, side), time);
         } else {
             dropped += records;
-            lastDroppedTime = time;
+            lastDropped = new Dropped(time, value instanceof PreAggregatedValue, group.watermark);
         }
     }
 
     @Override
     public Optional<Notice> notice() {
-        if (dropped == 0) {
+        if (lastDropped == null) {
             return Optional.empty();
         }
         return Optional.of(
                 new Notice(
                         dropped,
                         OperatorProblem.LATE_RECORDS_DROPPED.problem(
-                                "were late and were dropped, most recently one with timestamp "
-                                        + EventTime.instant(lastDroppedTime)
-                                        + " at watermark " + EventTime.instant(watermark)
+                                "were late and were dropped, most recently " + lastDropped.describe()
                                         + ": wait longer with maxOutOfOrderness(…) or allowedLateness(…), or divert them with lateTo(…)")));
     }
 

@@ -38,7 +38,7 @@ public final class IntervalJoin extends JoinOperator<IntervalJoinState> {
     void process(int side, Object key, int hash, Object value, long time) {
         var group = writableState(key, hash);
         if (group.watermark != NO_TIME && time <= group.watermark) {
-            handleLate(side, key, hash, value, time);
+            handleLate(group, side, key, hash, value, time);
             return;
         }
         long back = side == LEFT ? before : after;

@@ -43,7 +43,7 @@ public final class SessionWindows extends EventTimeOperator<SessionWindowState> 
         var sessions = group.find(key, hash);
         var session = sessions == null ? null : sessions.find(time, last);
         if ((sessions != null && sessions.isInClosedTime(time)) || (session == null && group.isClosed(last))) {
-            handleLate(key, hash, value, time);
+            handleLate(group, key, hash, value, time);
             return;
         }
         if (session == null) {

@@ -107,7 +107,7 @@ public final class SlidingWindows extends EventTimeOperator<SlidingWindowState> 
             SlidingWindowState group, @Nullable KeySlices slices, Object key, int hash, Object value, long time) {
         long lastWindow = grid.lastWindow(time);
         if (group.isClosed(lastWindow)) {
-            handleLate(key, hash, value, time);
+            handleLate(group, key, hash, value, time);
             return;
         }
         long firstOpen = grid.firstWindow(Math.max(time, group.closedThrough() + 1));
@@ -164,7 +164,7 @@ public final class SlidingWindows extends EventTimeOperator<SlidingWindowState> 
         }
         var panes = group.selected;
         if (panes.length == 0) {
-            handleLate(key, hash, value, time);
+            handleLate(group, key, hash, value, time);
             return;
         }
         if (isGuarded) {

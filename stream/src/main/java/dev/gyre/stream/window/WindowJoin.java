@@ -37,7 +37,7 @@ public final class WindowJoin extends JoinOperator<AlignedWindowState> implement
             group.select(time, windows);
         }
         if (group.selected.length == 0) {
-            handleLate(side, key, hash, value, time);
+            handleLate(group, side, key, hash, value, time);
         }
         for (var pane : group.selected) {
             int slot = pane.table.find(key, hash);

@@ -135,9 +135,11 @@ class WindowStateTest {
     @Test
     void latePartialResultCountsAsAllItsRecords() {
         var run = new WindowRun(DROPPING, TUMBLING, new Aggregates.Count<>()).watermark(20);
-        run.record(0, new PreAggregatedValue(new long[] {5}, 5), 9).records(9);
+        run.records(9).record(0, new PreAggregatedValue(new long[] {5}, 5), 9);
 
-        assertThat(run.operator.notice().orElseThrow().count()).isEqualTo(6);
+        var notice = run.operator.notice().orElseThrow();
+        assertThat(notice.count()).isEqualTo(6);
+        assertThat(notice.problem().text()).contains("one of the window up to 1970-01-01T00:00:00.000000009Z");
     }
 
     @Test
