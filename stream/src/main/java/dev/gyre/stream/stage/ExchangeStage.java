@@ -150,8 +150,8 @@ public sealed class ExchangeStage extends Stage permits LookupStage {
             var notice = new NoticeSource.Notice(
                     0,
                     OperatorProblem.WINDOWS_REOPENED.problem(
-                            "fired its open windows when the input ended, and the job has read more since: a window with both"
-                                    + " old and new records has a second result, which covers only the new ones. Combine the"
+                            "fired its open windows when the input ended, and the job has read more since: a window that was"
+                                    + " open then and gets new records has a second result, which covers only the new ones. Combine the"
                                     + " results, use a trigger, or let the source follow its input"));
             chain.keyedOperators().stream()
                     .filter(KeyedStateOperator::discardsWindowsAtEnd)
