@@ -7,7 +7,7 @@ import dev.gyre.admin.Cluster;
 import dev.gyre.raft.catalogue.CatalogueRequest;
 import dev.gyre.raft.catalogue.GroupRecord;
 import dev.gyre.replica.ReplicaClient;
-import dev.gyre.testsupport.ChildProcess;
+import dev.gyre.testsupport.FreePorts;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
 import dev.gyre.testsupport.Slow;
@@ -105,7 +105,7 @@ class GroupsUpgradeTest {
     @Test
     void groupsServeThroughoutAndAreAdopted() throws Exception {
         for (var id : List.of("n0", "n1", "n2")) {
-            addresses.put(id, "127.0.0.1:" + ChildProcess.freePort());
+            addresses.put(id, "127.0.0.1:" + FreePorts.next());
         }
         try (var released = Version.load("released", Release.last().jars().values(), folder);
                 var current = Version.load("current", Artifact.allCurrent().values(), folder)) {

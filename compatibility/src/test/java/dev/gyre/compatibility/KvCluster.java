@@ -6,12 +6,10 @@ import static dev.gyre.compatibility.StdioCluster.request;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.gyre.testsupport.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +31,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import javax.net.SocketFactory;
@@ -78,21 +75,7 @@ final class KvCluster implements AutoCloseable {
                 .toURI());
         sockets = trusting(certificates.resolve("ca.pem"));
         for (var id : List.of("n0", "n1", "n2", "n3")) {
-            ports.put(id, freePort());
-        }
-    }
-
-    /** Returns a port below the ephemeral range, so that no outgoing connection takes it while its node restarts. */
-    private int freePort() throws IOException {
-        while (true) {
-            int port = ThreadLocalRandom.current().nextInt(24_000, 32_000);
-            try (var free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                if (!ports.containsValue(port)) {
-                    return free.getLocalPort();
-                }
-            } catch (BindException taken) {
-                // Try another one.
-            }
+            ports.put(id, FreePorts.next());
         }
     }
 

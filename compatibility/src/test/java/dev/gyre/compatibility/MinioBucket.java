@@ -4,10 +4,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.gyre.s3.S3Buckets;
 import dev.gyre.stream.snapshot.SnapshotLocation;
+import dev.gyre.testsupport.FreePorts;
 import dev.gyre.testsupport.Program;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,10 +37,7 @@ final class MinioBucket implements AutoCloseable {
 
     /** Starts a server with its files in {@code folder}, and creates the bucket. */
     MinioBucket(Path folder) throws IOException {
-        String address;
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + socket.getLocalPort();
-        }
+        var address = "127.0.0.1:" + FreePorts.next();
         endpoint = "http://" + address;
         client = S3Client.builder()
                 .endpointOverride(URI.create(endpoint))

@@ -11,9 +11,7 @@ import dev.gyre.core.Request;
 import dev.gyre.core.Service;
 import dev.gyre.net.testing.LineClient;
 import dev.gyre.net.testing.Msg;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import dev.gyre.testsupport.FreePorts;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,12 +26,6 @@ class NetNodeTest {
         return NetNode.start(settings, Msg.class, Msg.Node::new);
     }
 
-    private static int freePort() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
-    }
-
     private static Outcome<Msg> ask(NetNode<Msg, String> node, String other) throws Exception {
         return node.call(new Msg.Ask(other, "hello"), TIMEOUT).get();
     }
@@ -45,8 +37,8 @@ class NetNodeTest {
 
     @Test
     void nodesThatFindEachOtherByNameCallEachOther() throws Exception {
-        var first = "localhost:" + freePort();
-        var second = "localhost:" + freePort();
+        var first = "localhost:" + FreePorts.next();
+        var second = "localhost:" + FreePorts.next();
         var peers = "n0=" + first + ",n1=" + second;
         try (var n0 = start(NetSettings.of("n0").withPeers(peers).listeningAt(first));
                 var n1 = start(NetSettings.of("n1").withPeers(peers).listeningAt(second))) {
@@ -182,7 +174,7 @@ class NetNodeTest {
 
     @Test
     void failureToBindTheHttpPortReleasesTheMainPort() throws Exception {
-        var settings = NetSettings.of("n1").listeningAt("localhost:" + freePort());
+        var settings = NetSettings.of("n1").listeningAt("localhost:" + FreePorts.next());
         try (var other = start(NetSettings.of("n0"))) {
             assertThatThrownBy(() -> start(settings.httpAt(other.address().toString())))
                     .isInstanceOf(IllegalStateException.class);

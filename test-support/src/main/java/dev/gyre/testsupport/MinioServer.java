@@ -12,7 +12,7 @@ public final class MinioServer implements AutoCloseable {
     public static final String KEY = "key-of-the-test";
     public static final String SECRET = "secret-of-the-test";
 
-    private final int port = ChildProcess.freePort();
+    private final int port = FreePorts.next();
     private final ChildProcess process;
 
     /** Starts a server that keeps its data in a folder. */

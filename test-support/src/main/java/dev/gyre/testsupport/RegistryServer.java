@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** An Apicurio Registry on the loopback address, which keeps its schemas in memory. */
 public final class RegistryServer implements AutoCloseable {
-    private final int port = ChildProcess.freePort();
+    private final int port = FreePorts.next();
     private final ChildProcess process;
 
     /** Begins to start a server, which takes several seconds. */

@@ -3,11 +3,10 @@ package dev.gyre.flink;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
+import dev.gyre.testsupport.FreePorts;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,12 +54,8 @@ final class FlinkProcesses implements AutoCloseable {
     /** Starts the job manager. Logs and temporary files go to {@code folder}. */
     FlinkProcesses(Path folder) throws Exception {
         this.folder = folder;
-        var loopback = InetAddress.getAllByName(LOOPBACK)[0];
-        try (var rpc = new ServerSocket(0, 1, loopback);
-                var rest = new ServerSocket(0, 1, loopback)) {
-            rpcPort = rpc.getLocalPort();
-            restPort = rest.getLocalPort();
-        }
+        rpcPort = FreePorts.next();
+        restPort = FreePorts.next();
         client = new RestClusterClient<>(configuration(folder.toString(), rpcPort, restPort), "processes");
         jobManager = launch(JOB_MANAGER);
     }

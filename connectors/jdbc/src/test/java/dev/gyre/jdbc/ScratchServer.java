@@ -2,10 +2,9 @@ package dev.gyre.jdbc;
 
 import static org.awaitility.Awaitility.await;
 
+import dev.gyre.testsupport.FreePorts;
 import dev.gyre.testsupport.Program;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
@@ -37,9 +36,7 @@ final class ScratchServer {
     private ScratchServer(Program server) throws IOException {
         program = server.path();
         folder = Files.createTempDirectory("gyre-" + program.getFileName());
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = FreePorts.next();
     }
 
     /** Returns a PgBouncer in transaction mode, in front of {@link Tables#server}. */

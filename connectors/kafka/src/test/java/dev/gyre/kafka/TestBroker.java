@@ -1,11 +1,10 @@
 package dev.gyre.kafka;
 
+import dev.gyre.testsupport.FreePorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,13 +34,13 @@ final class TestBroker {
 
     private final Path folder = temporary();
     private final Ports ports = Ports.free();
-    private final int relayedPort = freePort();
+    private final int relayedPort = FreePorts.next();
     private final Relay relay = new Relay(relayedPort);
 
     /** The ports of one broker. */
     record Ports(int plain, int secured, int controller) {
         static Ports free() {
-            return new Ports(freePort(), freePort(), freePort());
+            return new Ports(FreePorts.next(), FreePorts.next(), FreePorts.next());
         }
     }
 
@@ -83,15 +82,6 @@ final class TestBroker {
         try (var files = Files.walk(folder)) {
             files.sorted(Comparator.reverseOrder())
                     .forEach(file -> file.toFile().delete());
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /** A controller has to know its port before it listens there. */
-    private static int freePort() {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -8,11 +8,10 @@ import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.node.JobControl;
 import dev.gyre.stream.node.JobControl.JobStatusOk;
 import dev.gyre.testsupport.Effort;
+import dev.gyre.testsupport.FreePorts;
 import dev.gyre.testsupport.ReleaseCheck;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,11 +50,9 @@ class LargeStateTest {
 
     @Test
     void stateLargerThanTheHeapIsExactThroughAKillAndARescale() throws IOException, InterruptedException {
-        try (var first = freePort();
-                var second = freePort()) {
-            addresses.add("127.0.0.1:" + first.getLocalPort());
-            addresses.add("127.0.0.1:" + second.getLocalPort());
-        }
+        addresses.add("127.0.0.1:" + FreePorts.next());
+        addresses.add("127.0.0.1:" + FreePorts.next());
+
         Files.createDirectory(folder.resolve("snapshots"));
         long beforeKill = allow(1.2);
         startNodes();
@@ -79,10 +76,6 @@ class LargeStateTest {
         Awaitility.await("the files of the killed and of the completed nodes are deleted")
                 .atMost(STEP_TIMEOUT)
                 .untilAsserted(() -> assertThat(folder.resolve("state")).isEmptyDirectory());
-    }
-
-    private static ServerSocket freePort() throws IOException {
-        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
     }
 
     /** Lets the source read up to the given number of visits per key, and returns that position. */

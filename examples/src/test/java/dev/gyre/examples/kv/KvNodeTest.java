@@ -12,11 +12,10 @@ import dev.gyre.net.NetClient;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetSettings;
 import dev.gyre.raft.replicated.Replicas;
+import dev.gyre.testsupport.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,19 +38,10 @@ class KvNodeTest {
     private final List<NetNode<KvMsg, ?>> nodes = new ArrayList<>();
     private String peers = "";
 
-    /** All three ports are held together: one that is given back may be drawn again. */
-    private static String freePeers() throws IOException {
-        try (var n0 = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var n1 = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var n2 = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "n0=localhost:%d,n1=localhost:%d,n2=localhost:%d"
-                    .formatted(n0.getLocalPort(), n1.getLocalPort(), n2.getLocalPort());
-        }
-    }
-
     @BeforeEach
     void start() throws IOException {
-        peers = freePeers();
+        peers = "n0=localhost:%d,n1=localhost:%d,n2=localhost:%d"
+                .formatted(FreePorts.next(), FreePorts.next(), FreePorts.next());
         for (var id : List.of("n0", "n1", "n2")) {
             var settings = NetSettings.of(id).withPeers(peers);
             start(settings.listeningAt(Objects.toString(settings.peers().get(id))));

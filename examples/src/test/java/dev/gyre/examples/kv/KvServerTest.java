@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.net.NetClient;
+import dev.gyre.testsupport.FreePorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -42,12 +41,6 @@ class KvServerTest {
     private final TreeMap<String, String> acknowledged = new TreeMap<>();
     private int counts;
     private Optional<String> counted = Optional.empty();
-
-    private static String freePlace() throws IOException {
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "localhost:" + socket.getLocalPort();
-        }
-    }
 
     private void start(String node) throws IOException {
         var peers = places.entrySet().stream()
@@ -131,7 +124,7 @@ class KvServerTest {
     @Test
     void noAcknowledgedWriteIsLostWhenNodesAreKilledAndComeBackElsewhere() throws Exception {
         for (var node : List.of("n0", "n1", "n2")) {
-            places.put(node, freePlace());
+            places.put(node, "localhost:" + FreePorts.next());
         }
         for (var node : places.keySet()) {
             start(node);
@@ -152,7 +145,7 @@ class KvServerTest {
             write(client, "one stopped");
             assertThat(processes.get(stopped).waitFor(10, TimeUnit.SECONDS)).isTrue();
             assertThat(processes.get(stopped).exitValue()).isZero();
-            places.put(stopped, freePlace());
+            places.put(stopped, "localhost:" + FreePorts.next());
             start(stopped);
             write(client, "it comes back elsewhere");
 

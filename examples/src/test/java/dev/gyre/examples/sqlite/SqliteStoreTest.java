@@ -26,14 +26,13 @@ import dev.gyre.replica.Replica;
 import dev.gyre.replica.ReplicaProtocol;
 import dev.gyre.replica.ReplicaService;
 import dev.gyre.replica.ReplicaSpec;
+import dev.gyre.testsupport.FreePorts;
 import dev.gyre.testsupport.Seeds;
 import dev.gyre.testsupport.Slow;
 import dev.gyre.testsupport.Sweep;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -173,7 +172,7 @@ class SqliteStoreTest {
         var shortLog = new RaftSettings(
                 defaults.timing(), defaults.limits(), new Compaction(100_000, 10_000, 16_384), defaults.leaseDrift());
         var spec = ReplicaSpec.onDisk(Observed.class, Observed::new).withRaftSettings(shortLog);
-        var address = freeAddress();
+        var address = "localhost:" + FreePorts.next();
         var founder = NetSettings.of("n0")
                 .listeningAt(address)
                 .withPeers("n0=" + address)
@@ -191,7 +190,7 @@ class SqliteStoreTest {
             assertThat(applied).as("replayed commands").hasValue(0);
             assertThat(restored).hasValue(0);
 
-            var newAddress = freeAddress();
+            var newAddress = "localhost:" + FreePorts.next();
             var joining = NetSettings.of("n1")
                     .listeningAt(newAddress)
                     .withPeers("n0=" + address)
@@ -204,12 +203,6 @@ class SqliteStoreTest {
                 assertThat(restored).hasValue(1);
                 replica.removeMember("n1").join();
             }
-        }
-    }
-
-    private static String freeAddress() throws IOException {
-        try (var probe = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "localhost:" + probe.getLocalPort();
         }
     }
 }

@@ -10,11 +10,11 @@ import dev.gyre.stream.api.Polled;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.http.JobServer;
 import dev.gyre.stream.io.Sinks;
+import dev.gyre.testsupport.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -167,11 +167,7 @@ class JobCommandTest {
 
     @Test
     void serverThatIsNotThereIsNamedWithWhatToDo() throws Exception {
-        int free;
-        try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            free = socket.getLocalPort();
-        }
-        var nowhere = "http://127.0.0.1:" + free;
+        var nowhere = "http://127.0.0.1:" + FreePorts.next();
         for (var command : List.of("status", "graph", "rescale 2", "status --json")) {
             assertThat(job(command + " --at " + nowhere)).isOne();
             assertOneLine("no answer from " + nowhere + ": check that the job is running and serves HTTP");

@@ -10,7 +10,7 @@ import dev.gyre.stream.ClusterJobs;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.stream.io.TextFiles;
-import dev.gyre.testsupport.ChildProcess;
+import dev.gyre.testsupport.FreePorts;
 import dev.gyre.testsupport.Slow;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -97,7 +97,7 @@ class JobRecoverTest extends CommandLineTest {
         var input =
                 Files.write(Files.createDirectories(folder().resolve("in")).resolve("words"), List.of("ash", "ash"));
         for (var id : List.of("n0", "n1", "n2")) {
-            addresses.put(id, "127.0.0.1:" + ChildProcess.freePort());
+            addresses.put(id, "127.0.0.1:" + FreePorts.next());
         }
         // Without the third founder, both have every committed entry.
         start("n0", "new");

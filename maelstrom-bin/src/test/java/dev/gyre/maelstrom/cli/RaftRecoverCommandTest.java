@@ -13,7 +13,7 @@ import dev.gyre.replica.Machine;
 import dev.gyre.replica.Replica;
 import dev.gyre.replica.ReplicaClient;
 import dev.gyre.replica.ReplicaSpec;
-import dev.gyre.testsupport.ChildProcess;
+import dev.gyre.testsupport.FreePorts;
 import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -88,7 +88,7 @@ class RaftRecoverCommandTest extends CommandLineTest {
     @Test
     void eachGroupContinuesFromItsBestLog() throws IOException {
         for (int i = 0; i < 3; i++) {
-            addresses.add("127.0.0.1:" + ChildProcess.freePort());
+            addresses.add("127.0.0.1:" + FreePorts.next());
         }
         start(3, "new");
         var groups = new ArrayList<>(List.of("a", "b", "c", "d", "e", "f", "g"));

@@ -57,13 +57,14 @@ public final class PostgresServer implements AutoCloseable {
         folder = Files.createTempDirectory("gyre-postgres");
         programs = new PostgresPrograms(bin, PostgresPrograms.asUser(folder));
         log().deleteOnExit();
-        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
         var init = run(programs.command(
                 "initdb", "-D", data(), "-U", OWNER, "--auth=trust", "--no-sync", "-E", "UTF8", "--locale=C"));
         if (end(init) != 0) {
             throw new IOException("initdb has failed: " + readLog());
+        }
+        // The port is chosen last, because another program may take it until the server listens.
+        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
         }
         server = begin();
     }

@@ -3,6 +3,7 @@ package dev.gyre.operator.story;
 import static dev.gyre.operator.story.Programs.LOOPBACK;
 
 import dev.gyre.operator.security.Tokens;
+import dev.gyre.testsupport.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,8 +25,8 @@ final class Bucket {
     Bucket(Programs programs, Path folder) throws IOException {
         this.programs = programs;
         this.folder = folder;
-        address = LOOPBACK + ":" + programs.freePort();
-        consoleAddress = LOOPBACK + ":" + programs.freePort();
+        address = LOOPBACK + ":" + FreePorts.next();
+        consoleAddress = LOOPBACK + ":" + FreePorts.next();
         Files.createDirectories(objects(URL));
         server = launch();
     }

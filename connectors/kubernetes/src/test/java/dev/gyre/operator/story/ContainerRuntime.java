@@ -5,6 +5,7 @@ import static dev.gyre.operator.story.Programs.LOOPBACK;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
+import dev.gyre.testsupport.FreePorts;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Volume;
@@ -45,7 +46,7 @@ final class ContainerRuntime {
     }
 
     int port(String pod, int port) {
-        return ports.computeIfAbsent(pod + ":" + port, address -> programs.freePort());
+        return ports.computeIfAbsent(pod + ":" + port, address -> FreePorts.next());
     }
 
     /** Every image runs {@link CountingJob}, whose first argument is the image's tag. */

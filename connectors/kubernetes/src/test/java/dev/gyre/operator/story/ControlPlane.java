@@ -4,6 +4,7 @@ import static dev.gyre.operator.story.Programs.LOOPBACK;
 import static org.awaitility.Awaitility.await;
 
 import dev.gyre.operator.security.Tokens;
+import dev.gyre.testsupport.FreePorts;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -27,7 +28,7 @@ final class ControlPlane {
     ControlPlane(Programs programs, Path folder) throws IOException {
         this.programs = programs;
         this.folder = Files.createDirectories(folder);
-        port = programs.freePort();
+        port = FreePorts.next();
         var token = Tokens.generate();
         adminConfig = kubeconfig("admin", token);
         startApiServer(startEtcd(), token);
@@ -41,8 +42,8 @@ final class ControlPlane {
     }
 
     private String startEtcd() throws IOException {
-        var clients = "http://" + LOOPBACK + ":" + programs.freePort();
-        var peers = "http://" + LOOPBACK + ":" + programs.freePort();
+        var clients = "http://" + LOOPBACK + ":" + FreePorts.next();
+        var peers = "http://" + LOOPBACK + ":" + FreePorts.next();
         programs.start(
                 "etcd",
                 Map.of(),

@@ -3,6 +3,7 @@ package dev.gyre.operator.story;
 import static dev.gyre.operator.story.ControlPlane.NAMESPACE;
 import static dev.gyre.operator.story.Programs.LOOPBACK;
 
+import dev.gyre.testsupport.FreePorts;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import java.io.IOException;
@@ -63,7 +64,7 @@ final class InstalledOperator {
                 .getFirst()
                 .getEnv()
                 .forEach(variable -> environment.put(variable.getName(), variable.getValue()));
-        probes = LOOPBACK + ":" + programs.freePort();
+        probes = LOOPBACK + ":" + FreePorts.next();
         environment.replace("GYRE_OPERATOR_PROBES", probes);
         var token = cluster.kubectl("create", "token", pod.getServiceAccountName(), "--namespace=" + OWN_NAMESPACE);
         environment.put("KUBECONFIG", cluster.kubeconfig("operator", token).toString());

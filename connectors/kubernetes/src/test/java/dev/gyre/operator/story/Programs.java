@@ -5,16 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Starts the story's processes, and ends them when it is closed. They inherit nothing from the environment but the
@@ -26,26 +22,12 @@ final class Programs implements AutoCloseable {
     private final Path folder;
     private final List<Process> started = new CopyOnWriteArrayList<>();
 
-    /** Below the ports that the system gives to outgoing connections, so a port stays free until its server starts. */
-    private final AtomicInteger nextPort =
-            new AtomicInteger(ThreadLocalRandom.current().nextInt(20_000, 30_000));
-
     private boolean closed;
 
     Programs(Path folder) throws IOException {
         this.folder = folder;
         Files.createDirectories(folder.resolve("logs"));
         Files.writeString(folder.resolve("hosts"), LOOPBACK + " localhost\n");
-    }
-
-    int freePort() {
-        while (true) {
-            try (var socket = new ServerSocket(nextPort.getAndIncrement(), 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (IOException taken) {
-                System.out.println("skipping a port: " + taken.getMessage());
-            }
-        }
     }
 
     /** Starts a server, whose output is appended to the log of the given name. */
