@@ -459,8 +459,11 @@ class GroupLifecycleTest {
     @Sweep(weight = Sweep.DEEP)
     @Slow
     void groupsAreAddedStoppedAndDeletedUnderTheNemesis() {
-        // In the pinned seeds, heartbeats of a deleted group reach its successor before and after its first commit.
-        Seeds.of(2, 20).pinned(344779647, 14).forEachInParallel(seed -> new GroupChurnRun().runUnderNemesis(seed));
+        // In the pinned seeds, heartbeats of a deleted group reach its successor before and after its first commit,
+        // and a message of a node that is no member of the successor reaches its founders.
+        Seeds.of(2, 20)
+                .pinned(344779647, 14, 297691246)
+                .forEachInParallel(seed -> new GroupChurnRun().runUnderNemesis(seed));
     }
 
     @ParameterizedTest

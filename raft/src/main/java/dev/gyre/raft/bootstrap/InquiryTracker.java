@@ -155,9 +155,13 @@ final class InquiryTracker {
         return true;
     }
 
-    /** Returns whether this node also needs the answers of nodes that have not added the group. */
-    boolean needsAll() {
-        return mayBeNew() && rule instanceof FoundingRule.Unanimity;
+    /**
+     * Returns whether this node needs the answer of another even if that has not added the group. An outsider that seems
+     * to have a log may have been a member of a deleted group with the same name, and would then never answer.
+     */
+    boolean needsAnswerOf(String node) {
+        return (mayBeNew() && rule instanceof FoundingRule.Unanimity)
+                || (holders.contains(node) && !assumed.all().contains(node));
     }
 
     /** Returns the nodes without whose answers the rule forbids founding. */

@@ -330,7 +330,7 @@ public final class ParticipationGuard {
                         isTrusted ? identity.id() : null,
                         incarnation,
                         isTrusted ? roster.floorOf(other) : null,
-                        (inquiry != null && inquiry.needsAll()) ? Boolean.TRUE : null));
+                        (inquiry != null && inquiry.needsAnswerOf(other)) ? Boolean.TRUE : null));
     }
 
     // ---- while the folder is not trusted
