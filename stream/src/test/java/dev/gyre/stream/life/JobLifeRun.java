@@ -344,7 +344,9 @@ final class JobLifeRun {
                 case Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Refused refused, var problem)) -> then.run();
                 case Outcome.Ok<JobMessage>(JobMessage.Answered(Answer.Failed failed, var problem)) -> {
                     doing += "; " + failed.reason();
-                    run.after(SOON, () -> ask(anew, then));
+                    Runnable again = () -> ask(anew, then);
+                    // A worker that has ended cannot confirm a suspension, however often it is asked.
+                    run.after(SOON, failed.reason().contains("Resume the job") ? () -> resume(again) : again);
                 }
                 default -> run.after(SOON, () -> ask(anew, request, then));
             }
