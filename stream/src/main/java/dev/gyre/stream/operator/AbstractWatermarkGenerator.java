@@ -54,7 +54,7 @@ public abstract class AbstractWatermarkGenerator extends Operator {
 
     /**
      * Declares that no other generator replaces this one's timestamps before the next exchanges. A record is then also
-     * late if the {@linkplain #downstreamWatermark watermark there} has passed it.
+     * late if the {@linkplain #knownDownstreamWatermark watermark there} has passed it.
      */
     public abstract void followDownstream();
 

@@ -113,6 +113,15 @@ public final class FanOut extends Terminal {
     }
 
     @Override
+    public long knownDownstreamWatermark() {
+        long least = Long.MAX_VALUE;
+        for (var branch : branches) {
+            least = Math.min(least, branch.knownDownstreamWatermark());
+        }
+        return least;
+    }
+
+    @Override
     public void endBatch() {
         for (var branch : branches) {
             branch.endBatch();

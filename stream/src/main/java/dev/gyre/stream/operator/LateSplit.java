@@ -75,6 +75,11 @@ public final class LateSplit {
         }
 
         @Override
+        public long knownDownstreamWatermark() {
+            return Long.MAX_VALUE;
+        }
+
+        @Override
         public void partitionEvent(PartitionEvent event) {
             if (!(event instanceof PartitionEvent.Active)) { // this branch stays idle
                 next.partitionEvent(event);

@@ -113,6 +113,14 @@ public abstract class Operator {
     }
 
     /**
+     * Returns the {@link #downstreamWatermark}, but ignores the exchanges that have none yet. After a restart, only those
+     * before operators with event time have one.
+     */
+    public long knownDownstreamWatermark() {
+        return next.knownDownstreamWatermark();
+    }
+
+    /**
      * Signals the end of a batch. An operator does its periodic work here, and must emit any records that it has
      * buffered.
      */

@@ -26,6 +26,12 @@ public abstract class Terminal extends Operator {
     }
 
     @Override
+    public long knownDownstreamWatermark() {
+        long watermark = downstreamWatermark();
+        return watermark == NO_TIME ? Long.MAX_VALUE : watermark;
+    }
+
+    @Override
     public void idle() {}
 
     @Override

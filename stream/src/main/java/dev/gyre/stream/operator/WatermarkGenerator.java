@@ -241,7 +241,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
      */
     private void raiseLateThrough() {
         if (findsLate && !isStrict) {
-            long downstream = followsDownstream ? next.downstreamWatermark() : NO_TIME;
+            long downstream = followsDownstream ? next.knownDownstreamWatermark() : NO_TIME;
             current.lateThrough = Math.max(lateThrough(current), downstream == Long.MAX_VALUE ? NO_TIME : downstream);
         }
     }
