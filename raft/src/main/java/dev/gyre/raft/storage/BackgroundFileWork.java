@@ -32,14 +32,17 @@ final class BackgroundFileWork {
     static <T> Promise<T> on(StorageFile file, String what, FileWork<T> work) {
         var promise = new Promise<T>();
         file.background(inner -> attempt(work, inner))
-                .whenDone(outcome -> promise.complete(
-                        switch (outcome) {
-                            case Outcome.Ok<Tried<T>>(Tried.Done<T>(var value)) -> new Outcome.Ok<>(value);
-                            case Outcome.Ok<Tried<T>>(Tried.Broken<T>(var why)) -> throw failure(what, why);
-                            case Outcome.Failed<Tried<T>>(var error) -> throw diskFailure(what, error);
-                            case Outcome.Unknown<Tried<T>>(var error) -> throw diskFailure(what, error);
-                        }));
+                .whenDone(outcome -> promise.complete(new Outcome.Ok<>(result(what, outcome))));
         return promise;
+    }
+
+    private static <T> T result(String what, Outcome<Tried<T>> outcome) {
+        return switch (outcome) {
+            case Outcome.Ok<Tried<T>>(Tried.Done<T>(var value)) -> value;
+            case Outcome.Ok<Tried<T>>(Tried.Broken<T>(var why)) -> throw failure(what, why);
+            case Outcome.Failed<Tried<T>>(var error) -> throw diskFailure(what, error);
+            case Outcome.Unknown<Tried<T>>(var error) -> throw diskFailure(what, error);
+        };
     }
 
     private static <T> Tried<T> attempt(FileWork<T> work, StorageFile file) {

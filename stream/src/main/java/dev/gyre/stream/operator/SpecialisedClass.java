@@ -3,6 +3,7 @@ package dev.gyre.stream.operator;
 import java.io.IOException;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.Constructor;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.function.Function;
 
@@ -20,8 +21,10 @@ import java.util.function.Function;
  *
  * <ul>
  *   <li>It has exactly one public constructor.
- *   <li>It has no lambda or inner class that captures {@code this}, because a hidden class cannot be named by other
- *       classes. To receive callbacks, it implements the callback interface itself.
+ *   <li>It has no lambda or method reference, because Java 21 cannot link those to a hidden class (JDK-8330467). Such
+ *       a class is refused on every JDK.
+ *   <li>It has no inner class that captures {@code this}, because a hidden class cannot be named by other classes. To
+ *       receive callbacks, it implements the callback interface itself.
  *   <li>It uses no private members of its nested classes, since the copy is not their nestmate.
  *   <li>Other code refers to its instances only by a supertype, since the copy is not a subclass of the original.
  * </ul>
@@ -32,12 +35,18 @@ public final class SpecialisedClass {
     private static final ClassValue<SpecialisedClass> BY_ORIGINAL = lazily(SpecialisedClass::new);
 
     private final Class<?> original;
+    private final byte[] classFile;
 
     /** The copies by the classes of the next operator and of the function. They keep neither from being unloaded. */
     private final ClassValue<ClassValue<Constructor<?>>> copies;
 
     private SpecialisedClass(Class<?> original) {
         this.original = original;
+        this.classFile = read(original);
+        if (new String(classFile, StandardCharsets.ISO_8859_1).contains("java/lang/invoke/LambdaMetafactory")) {
+            throw new IllegalArgumentException(original.getName()
+                    + " cannot be copied, because it has a lambda or a method reference: move that to another class");
+        }
         this.copies = lazily(next -> lazily(function -> define().getConstructors()[0]));
     }
 
@@ -50,21 +59,33 @@ public final class SpecialisedClass {
         };
     }
 
-    /** Returns the copies of a class of this module. */
+    /**
+     * Returns the copies of a class of this module.
+     *
+     * @throws IllegalStateException if the class file cannot be read
+     */
     public static SpecialisedClass of(Class<?> original) {
         return BY_ORIGINAL.get(original);
     }
 
-    private Class<?> define() {
-        var file = original.getName().substring(original.getPackageName().length() + 1) + ".class";
-        try (var bytes = original.getResourceAsStream(file)) {
+    private static byte[] read(Class<?> type) {
+        var file = type.getName().substring(type.getPackageName().length() + 1) + ".class";
+        try (var bytes = type.getResourceAsStream(file)) {
             if (bytes == null) {
-                throw new IllegalStateException("cannot find the class file of " + original.getName());
+                throw new IllegalStateException("cannot find the class file of " + type.getName());
             }
+            return bytes.readAllBytes();
+        } catch (IOException e) {
+            throw new IllegalStateException("cannot read the class file of " + type.getName(), e);
+        }
+    }
+
+    private Class<?> define() {
+        try {
             // A hidden class must be defined by a lookup in its own package.
             var lookup = MethodHandles.privateLookupIn(original, LOOKUP);
-            return lookup.defineHiddenClass(bytes.readAllBytes(), true).lookupClass();
-        } catch (IOException | IllegalAccessException e) {
+            return lookup.defineHiddenClass(classFile, true).lookupClass();
+        } catch (IllegalAccessException e) {
             throw new IllegalStateException("cannot define a copy of " + original.getName(), e);
         }
     }
@@ -74,7 +95,6 @@ public final class SpecialisedClass {
      *
      * @param function the class of the function that the instance calls, or any constant if it calls none
      * @param arguments the constructor's arguments, of which the last is the next operator
-     * @throws IllegalStateException if the class file cannot be read
      */
     public Object create(Class<?> function, Object... arguments) {
         try {

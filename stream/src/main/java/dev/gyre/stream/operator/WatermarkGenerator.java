@@ -4,7 +4,6 @@ import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.ReadStatus;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -292,9 +291,8 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         }
         hasPartitions |= !(event instanceof PartitionEvent.Restart || event instanceof PartitionEvent.Exhausted);
         switch (event) {
-            case PartitionEvent.Added(var name) -> partitions.computeIfAbsent(name, absent -> new Progress());
-            case PartitionEvent.Opened(var name, var awaitsPoll) ->
-                partitions.computeIfAbsent(name, absent -> new Progress()).awaitsPoll = awaitsPoll;
+            case PartitionEvent.Added(var name) -> progressOf(name);
+            case PartitionEvent.Opened(var name, var awaitsPoll) -> progressOf(name).awaitsPoll = awaitsPoll;
             case PartitionEvent.Removed(var name) -> {
                 var removed = partitions.remove(name);
                 latestRemoved = Math.max(latestRemoved, removed == null ? NO_TIME : removed.reached());
@@ -304,7 +302,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             case PartitionEvent.Exhausted() -> emit(latestRemoved);
             case PartitionEvent.BatchStart(var name, var now) -> {
                 nowNanos = now;
-                current = partitions.computeIfAbsent(name, absent -> new Progress());
+                current = progressOf(name);
                 raiseLateThrough();
             }
             case PartitionEvent.Hold(var isHeld) ->
@@ -321,11 +319,22 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
             case PartitionEvent.Resumed(var now) -> {
                 nowNanos = now;
                 steppedAtNanos = now;
-                partitions.values().forEach(partition -> partition.isQuiet = false);
+                for (var partition : partitions.values()) {
+                    partition.isQuiet = false;
+                }
             }
             case PartitionEvent.Restart() -> restart();
         }
         next.partitionEvent(event);
+    }
+
+    private Progress progressOf(String name) {
+        var partition = partitions.get(name);
+        if (partition == null) {
+            partition = new Progress();
+            partitions.put(name, partition);
+        }
+        return partition;
     }
 
     private void changeStatus(String name, ReadStatus status) {
@@ -437,7 +446,7 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
 
     @Override
     public Optional<Notice> notice() {
-        var slowest = slowest(partitions, nowNanos);
+        var slowest = slowest();
         long latest = unitCheckedIn == null ? NO_TIME : unitCheckedIn.latest;
         if (unitWarning.isPresent()
                 && latest != NO_TIME
@@ -448,9 +457,9 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
                 ? Optional.empty()
                 : Optional.of(new Notice(
                         0,
-                        unitWarning
-                                .map(OperatorProblem.TIMESTAMP_UNIT_SUSPECT::problem)
-                                .orElse(OperatorProblem.WATERMARK_WAITING.problem("")),
+                        unitWarning.isPresent()
+                                ? OperatorProblem.TIMESTAMP_UNIT_SUSPECT.problem(unitWarning.get())
+                                : OperatorProblem.WATERMARK_WAITING.problem(""),
                         slowest));
     }
 
@@ -490,24 +499,24 @@ public final class WatermarkGenerator extends AbstractWatermarkGenerator impleme
         return notices;
     }
 
-    /**
-     * Finds the partition that holds back the watermark. It is static because it has lambdas; see
-     * {@link SpecialisedClass}.
-     */
-    private static Optional<Slowest> slowest(Map<String, Progress> partitions, long nowNanos) {
+    /** Finds the partition that holds back the watermark. */
+    private Optional<Slowest> slowest() {
         long farthest = NO_TIME;
-        for (var partition : partitions.values()) {
+        Map.Entry<String, Progress> least = null;
+        for (var entry : partitions.entrySet()) {
+            var partition = entry.getValue();
             farthest = Math.max(farthest, partition.latest);
+            if (!partition.isIdle
+                    && (least == null || partition.reached() < least.getValue().reached())) {
+                least = entry;
+            }
         }
-        long most = farthest;
-        return partitions.entrySet().stream()
-                .filter(partition -> !partition.getValue().isIdle)
-                .min(Comparator.comparingLong(partition -> partition.getValue().reached()))
-                .map(least -> {
-                    var one = least.getValue();
-                    long quietNanos = mayTimeOut(one) ? nowNanos - one.quietSinceNanos : 0;
-                    return new Slowest(least.getKey(), one.reached(), quietNanos, most);
-                });
+        if (least == null) {
+            return Optional.empty();
+        }
+        var partition = least.getValue();
+        long quietNanos = mayTimeOut(partition) ? nowNanos - partition.quietSinceNanos : 0;
+        return Optional.of(new Slowest(least.getKey(), partition.reached(), quietNanos, farthest));
     }
 
     private static boolean mayTimeOut(Progress partition) {

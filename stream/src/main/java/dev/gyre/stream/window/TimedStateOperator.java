@@ -12,7 +12,6 @@ import dev.gyre.stream.operator.StateCopier;
 import dev.gyre.stream.state.HeapBackend;
 import dev.gyre.stream.state.StateBackend;
 import dev.gyre.stream.state.StoreLayout;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -92,10 +91,8 @@ public final class TimedStateOperator extends EventTimeOperator<TimerState>
         if (!function.ringsAtEnd()) {
             return Long.MAX_VALUE;
         }
-        var owned = new ArrayList<TimerState>();
-        forEachOwned(owned::add);
         long nextSilence = Long.MAX_VALUE;
-        for (var timers : owned) {
+        for (var timers : changeOwned()) {
             if (timers.watermark != NO_TIME) {
                 silentThrough = Math.min(EventTime.plus(timers.watermark, silenceNanos), Long.MAX_VALUE - 1);
                 timers.advance(silentThrough, this);
