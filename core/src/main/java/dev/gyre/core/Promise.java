@@ -37,6 +37,11 @@ import org.jspecify.annotations.Nullable;
  *       it. A derived promise completes with {@link ErrorCode#CRASH}, and the other callbacks still run.
  * </ul>
  *
+ * <p>An error is not lost in callbacks that never use their parameter, such as {@code done -> network.reply(…)}. If a
+ * request that is still unanswered has only such callbacks for an {@code RpcError} that was thrown in its chain, they
+ * are skipped, and the error answers the request. If the error is received or sent in any other way, they run too, at
+ * the latest after the current event. This also holds for the errors among the outcomes of {@link #all}.
+ *
  * <p>Outside a node, such as in the scenario of a simulation, there is no request to answer. The exception is thrown
  * instead by the method that ran the callback.
  *
@@ -46,7 +51,7 @@ public final class Promise<T> {
     private @Nullable Callback<T> first;
     private @Nullable Callback<T> last;
     private @Nullable Outcome<T> outcome;
-    private @Nullable Thrown thrown;
+    private @Nullable ThrownError thrown;
 
     /** Creates a promise that is not yet completed. */
     public Promise() {}
@@ -61,19 +66,22 @@ public final class Promise<T> {
     /**
      * Returns a promise that completes when all {@code promises} have completed. Its outcome is always
      * {@link Outcome.Ok}, with the individual outcomes in the order of {@code promises}, since some requests may
-     * succeed while others fail.
+     * succeed while others fail. Later changes to the list have no effect.
      */
     public static <T> Promise<List<Outcome<T>>> all(List<Promise<T>> promises) {
+        var awaited = List.copyOf(promises);
         var outcomes = new Promise<List<Outcome<T>>>();
-        if (promises.isEmpty()) {
+        if (awaited.isEmpty()) {
             outcomes.complete(new Outcome.Ok<>(List.of()));
         }
-        var missing = new AtomicInteger(promises.size());
-        for (var promise : promises) {
-            promise.whenDone(outcome -> {
+        var missing = new AtomicInteger(awaited.size());
+        for (var promise : awaited) {
+            promise.forward(outcome -> {
                 if (missing.decrementAndGet() == 0) {
-                    outcomes.complete(new Outcome.Ok<>(
-                            promises.stream().map(Promise::outcome).toList()));
+                    outcomes.thrown = ThrownError.among(awaited.stream().map(each -> each.thrown));
+                    outcomes.complete(new Outcome.Ok<>(awaited.stream()
+                            .map(each -> Objects.requireNonNull(each.outcome))
+                            .toList()));
                 }
             });
         }
@@ -118,7 +126,7 @@ public final class Promise<T> {
         var quorum = new Promise<List<T>>();
         var values = new ArrayList<T>();
         var possible = new AtomicInteger(total);
-        for (var promise : promises) {
+        for (var promise : List.copyOf(promises)) {
             promise.map(value -> !quorum.isDone() && counts.test(value)).whenDone(counted -> {
                 if (counted instanceof Outcome.Ok<Boolean>(var isCounted) && isCounted) {
                     values.add(promise.outcome().orThrow());
@@ -149,7 +157,7 @@ public final class Promise<T> {
             throw new IllegalStateException("the promise has not been completed yet; use whenDone to get its outcome");
         }
         if (thrown != null) {
-            thrown.receivedIn(Scope.CURRENT.get());
+            thrown.readIn(Scope.CURRENT.get());
         }
         return outcome;
     }
@@ -174,11 +182,10 @@ public final class Promise<T> {
         last = null;
         Throwable failure = null;
         for (; callback != null; callback = callback.next) {
-            if (thrown != null) {
-                thrown.receivedIn(callback.scope);
-            }
             try {
-                callback.run(result);
+                if (admit(callback, result)) {
+                    callback.run(result);
+                }
             } catch (InvariantViolation | StorageException fatal) {
                 throw fatal;
             } catch (Exception | StackOverflowError e) { // Kotlin, Scala and Lombok throw checked ones, too
@@ -198,11 +205,25 @@ public final class Promise<T> {
      * this method returns, and its exception propagates to the caller.
      */
     public void whenDone(Consumer<? super Outcome<T>> action) {
+        if (outcome != null && thrown == null) {
+            action.accept(outcome);
+        } else {
+            register(new Callback<>(action, action, null, false));
+        }
+    }
+
+    /** Registers a callback that passes the outcome on to another promise. */
+    private void forward(Consumer<? super Outcome<T>> action) {
+        register(new Callback<>(action, null, null, true));
+    }
+
+    private void register(Callback<T> callback) {
         if (outcome != null) {
-            action.accept(outcome());
+            if (admit(callback, outcome)) {
+                callback.action.accept(outcome);
+            }
             return;
         }
-        var callback = new Callback<T>(action);
         if (last == null) {
             first = callback;
         } else {
@@ -211,13 +232,30 @@ public final class Promise<T> {
         last = callback;
     }
 
+    /** Returns whether a callback may run now. Otherwise a thrown error holds it, and will run or skip it. */
+    private boolean admit(Callback<T> callback, Outcome<T> result) {
+        var error = thrown;
+        if (error == null) {
+            return true;
+        }
+        if (callback.passesErrorsOn && (callback.derived == null || !(result instanceof Outcome.Ok))) {
+            error.passedOnIn(callback.scope);
+        } else if (callback.ignoresOutcome && error.isUnreadIn(callback.scope)) {
+            error.hold(() -> callback.action.accept(result), () -> callback.skip(error));
+            return false;
+        } else {
+            error.readIn(callback.scope);
+        }
+        return true;
+    }
+
     /**
      * Returns a promise of the result of applying {@code mapper} to this promise's value. An error is passed on
      * unchanged. If {@code mapper} throws, the returned promise completes with the error.
      */
     public <U> Promise<U> map(Function<? super T, ? extends U> mapper) {
         var mapped = new Promise<U>();
-        whenDone(result -> {
+        Consumer<Outcome<T>> action = result -> {
             Outcome<U> value;
             try {
                 value = result.map(mapper);
@@ -225,9 +263,12 @@ public final class Promise<T> {
                 mapped.fail(e);
                 return;
             }
-            mapped.inherit(thrown, value);
+            if (!(value instanceof Outcome.Ok)) {
+                mapped.inherit(this);
+            }
             mapped.complete(value);
-        });
+        };
+        register(new Callback<>(action, mapper, mapped, true));
         return mapped;
     }
 
@@ -238,7 +279,7 @@ public final class Promise<T> {
      */
     public <U> Promise<U> then(Function<? super Outcome<T>, Promise<U>> next) {
         var following = new Promise<U>();
-        whenDone(result -> {
+        Consumer<Outcome<T>> action = result -> {
             Promise<U> inner;
             try {
                 inner = Objects.requireNonNull(next.apply(result), "the function given to then returned null");
@@ -247,14 +288,18 @@ public final class Promise<T> {
                 return;
             }
             following.follow(inner, thrown);
-        });
+        };
+        register(new Callback<>(action, next, following, false));
         return following;
     }
 
-    private void follow(Promise<T> inner, @Nullable Thrown earlier) {
-        inner.whenDone(result -> {
-            inherit(earlier, result);
-            inherit(inner.thrown, result);
+    private void follow(Promise<T> inner, @Nullable ThrownError earlier) {
+        inner.forward(result -> {
+            if (earlier != null && result.equals(Outcome.of(earlier.error()))) {
+                thrown = earlier.returned();
+            } else {
+                inherit(inner);
+            }
             complete(result);
         });
     }
@@ -265,14 +310,16 @@ public final class Promise<T> {
             case InvariantViolation fatal -> throw fatal;
             case StorageException fatal -> throw fatal;
             case RpcError error -> {
-                thrown = new Thrown(error);
+                thrown = ThrownError.of(error);
                 complete(Outcome.of(error));
             }
             default -> {
                 // The message may quote one client's request, and other clients may share this promise.
                 var text = "a callback threw " + failure.getClass().getName();
+                var crash = new RpcError(ErrorCode.CRASH, text);
+                thrown = ThrownError.ofBug(crash);
                 try {
-                    complete(Outcome.of(new RpcError(ErrorCode.CRASH, text)));
+                    complete(Outcome.of(crash));
                 } catch (InvariantViolation | StorageException | AssertionError fatal) {
                     fatal.addSuppressed(failure);
                     throw fatal;
@@ -284,11 +331,9 @@ public final class Promise<T> {
         }
     }
 
-    /** Notes that a thrown error still needs a handler if {@code result} merely passes it on. */
-    private void inherit(@Nullable Thrown earlier, Outcome<T> result) {
-        if (earlier != null && result.equals(Outcome.of(earlier.error))) {
-            thrown = new Thrown(earlier.error);
-        }
+    /** Takes over the thrown error of a promise whose outcome this one passes on. */
+    private void inherit(Promise<?> source) {
+        thrown = source.thrown == null ? null : source.thrown.passedOn();
     }
 
     /** Returns the exception to throw for two, with the other one suppressed. A bug goes before an error reply. */
@@ -311,11 +356,37 @@ public final class Promise<T> {
     private static final class Callback<T> {
         final @Nullable Scope scope = Scope.CURRENT.get();
         final Consumer<? super Outcome<T>> action;
+        final @Nullable Promise<?> derived;
+        final boolean passesErrorsOn;
+        final boolean ignoresOutcome;
 
         @Nullable Callback<T> next;
 
-        Callback(Consumer<? super Outcome<T>> action) {
+        /**
+         * Creates a callback.
+         *
+         * @param function the caller's function that the action calls, if there is one
+         * @param derived the promise that gets the result of that function
+         * @param passesErrorsOn whether the action passes an error on to another promise without calling the function
+         */
+        Callback(
+                Consumer<? super Outcome<T>> action,
+                @Nullable Object function,
+                @Nullable Promise<?> derived,
+                boolean passesErrorsOn) {
             this.action = action;
+            this.derived = derived;
+            this.passesErrorsOn = passesErrorsOn;
+            this.ignoresOutcome = function != null && scope != null && scope.ignoresArgument(function);
+        }
+
+        /** Passes an error on instead of running: to the derived promise, or at the end of the chain to the request. */
+        void skip(ThrownError error) {
+            if (derived == null) {
+                throw error.error();
+            }
+            derived.thrown = error.skipped();
+            derived.complete(Outcome.of(error.error()));
         }
 
         void run(Outcome<T> result) {
@@ -323,35 +394,6 @@ public final class Promise<T> {
                 action.accept(result);
             } else {
                 scope.resume(Scope.CURRENT.get(), action, result);
-            }
-        }
-    }
-
-    /** An error that a function has thrown. Unlike other outcomes, it is reported unless its scope receives it. */
-    private static final class Thrown {
-        final RpcError error;
-        private final @Nullable Scope scope = Scope.CURRENT.get();
-        private boolean isHandled;
-
-        Thrown(RpcError error) {
-            this.error = error;
-        }
-
-        void receivedIn(@Nullable Scope receiver) {
-            isHandled |= scope == null || receiver == null || scope.equals(receiver);
-        }
-
-        void requireHandler() {
-            if (scope == null) {
-                throwIfUnhandled();
-            } else if (!isHandled) {
-                scope.afterEvent(this::throwIfUnhandled); // the rest of the chain may not be registered yet
-            }
-        }
-
-        private void throwIfUnhandled() {
-            if (!isHandled) {
-                throw error;
             }
         }
     }
@@ -366,8 +408,15 @@ public final class Promise<T> {
     public abstract static class Scope {
         private static final ThreadLocal<@Nullable Scope> CURRENT = new ThreadLocal<>();
 
+        /** Whether a thrown error has skipped a callback of this scope. */
+        boolean hasSkipped;
+
         /** Creates a scope. */
         protected Scope() {}
+
+        static @Nullable Scope current() {
+            return CURRENT.get();
+        }
 
         /** Sets the scope of the calling thread, and returns the previous one, which the caller must restore. */
         protected static @Nullable Scope swap(@Nullable Scope scope) {
@@ -382,8 +431,8 @@ public final class Promise<T> {
                 return source;
             }
             var relayed = new Promise<T>();
-            source.whenDone(result -> {
-                relayed.inherit(source.thrown, result);
+            source.forward(result -> {
+                relayed.inherit(source);
                 guard(relayed::complete, result);
             });
             return relayed;
@@ -397,5 +446,15 @@ public final class Promise<T> {
 
         /** Runs an action within {@link #guard} after the current event. */
         protected abstract void afterEvent(Runnable action);
+
+        /** Returns whether this scope has a request that still waits for its reply. */
+        protected boolean owesReply() {
+            return false;
+        }
+
+        /** Returns whether a function that is being registered in this scope certainly never uses its argument. */
+        protected boolean ignoresArgument(Object function) {
+            return false;
+        }
     }
 }

@@ -87,6 +87,16 @@ class PromiseTest {
     }
 
     @Test
+    void allAwaitsThePromisesThatItWasGivenAlthoughTheListChanges() {
+        var pending = new Promise<Integer>();
+        var calls = new ArrayList<>(List.of(pending));
+        var all = Promise.all(calls);
+        calls.clear();
+        pending.complete(Outcome.of(aborted));
+        assertThat(all.outcome().orThrow()).containsExactly(Outcome.of(aborted));
+    }
+
+    @Test
     void definiteErrorsFailAndOthersLeaveTheOutcomeUnknown() {
         assertThat(Outcome.of(aborted)).isInstanceOf(Outcome.Failed.class);
         assertThat(Outcome.of(new RpcError(ErrorCode.TIMEOUT, ""))).isInstanceOf(Outcome.Unknown.class);

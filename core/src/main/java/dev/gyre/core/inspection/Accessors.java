@@ -1,6 +1,5 @@
 package dev.gyre.core.inspection;
 
-import java.io.IOException;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Method;
@@ -13,13 +12,8 @@ public final class Accessors {
     private static final ClassValue<Map<String, List<String>>> FIELDS = new ClassValue<>() {
         @Override
         protected Map<String, List<String>> computeValue(Class<?> type) {
-            try (var in = type.getResourceAsStream("/" + type.getName().replace('.', '/') + ".class")) {
-                return in == null
-                        ? Collections.emptyMap()
-                        : ClassFileReader.read(in.readAllBytes()).accessors();
-            } catch (IOException unreadable) {
-                return Collections.emptyMap(); // then any method may do anything
-            }
+            // Without a class file, any method may do anything.
+            return ClassFile.of(type, type.getName()).map(ClassFile::accessors).orElse(Collections.emptyMap());
         }
     };
 

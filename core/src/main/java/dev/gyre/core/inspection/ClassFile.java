@@ -1,7 +1,9 @@
 package dev.gyre.core.inspection;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The methods of a class and the members that they use. Names and descriptors have the JVM's internal form.
@@ -9,13 +11,30 @@ import java.util.Map;
  * @param supertypes the superclass, if there is one, and then the interfaces
  * @param methods the uses in each method, by its {@linkplain Member#signature signature}
  * @param accessors the fields of each method that only returns one, or only assigns its parameters to them in order
+ * @param lambdas the lambdas and method references that the class creates
+ * @param ignoringMethods the methods that never load their last parameter, and whether each can be overridden
  */
 record ClassFile(
         String name,
         String sourceFile,
         List<String> supertypes,
         Map<String, List<Use>> methods,
-        Map<String, List<String>> accessors) {
+        Map<String, List<String>> accessors,
+        List<Lambda> lambdas,
+        Map<String, Boolean> ignoringMethods) {
+    /**
+     * Reads the file of a class. The result is empty if it has none, or if that is unreadable.
+     *
+     * @param neighbour a class of the same module
+     */
+    static Optional<ClassFile> of(Class<?> neighbour, String className) {
+        try (var in = neighbour.getResourceAsStream("/" + className.replace('.', '/') + ".class")) {
+            return in == null ? Optional.empty() : Optional.of(ClassFileReader.read(in.readAllBytes()));
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
+    }
+
     /** A method or a field. */
     record Member(String owner, String name, String descriptor) {
         String signature() {
@@ -30,4 +49,12 @@ record ClassFile(
      * @param lambdaType the interface that the target implements, or an empty string for a direct use
      */
     record Use(Member target, int line, String lambdaType) {}
+
+    /**
+     * The creation of a lambda or method reference.
+     *
+     * @param descriptor has the captured types as its parameters, and the implemented interface as its result
+     * @param passedAtLine the source line of the call whose last argument it is, or 0 if there is none
+     */
+    record Lambda(Member body, String descriptor, int passedAtLine) {}
 }

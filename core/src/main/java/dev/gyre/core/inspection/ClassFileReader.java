@@ -1,8 +1,11 @@
 package dev.gyre.core.inspection;
 
+import dev.gyre.core.inspection.ClassFile.Lambda;
 import dev.gyre.core.inspection.ClassFile.Member;
 import dev.gyre.core.inspection.ClassFile.Use;
 import java.io.IOException;
+import java.lang.constant.MethodTypeDesc;
+import java.lang.reflect.Modifier;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -25,10 +28,12 @@ final class ClassFileReader {
     private static final int METHOD_HANDLE = 15;
 
     private static final int ILOAD = 0x15;
+    private static final int ALOAD = 0x19;
     private static final int ILOAD_0 = 0x1a;
     private static final int ALOAD_0 = 0x2a;
     private static final int ALOAD_3 = 0x2d;
     private static final int IINC = 0x84;
+    private static final int GOTO = 0xa7;
     private static final int TABLESWITCH = 0xaa;
     private static final int LOOKUPSWITCH = 0xab;
     private static final int IRETURN = 0xac;
@@ -56,6 +61,11 @@ final class ClassFileReader {
     private final int[] constants;
     /** For each bootstrap method, the method that its lambda calls, if it creates one. */
     private final List<Optional<Member>> lambdaBodies = new ArrayList<>();
+
+    private final List<Lambda> lambdas = new ArrayList<>();
+
+    /** A field or a method, with the offset of its code. */
+    private record Declaration(int flags, String name, String descriptor, Optional<Integer> code) {}
 
     private ClassFileReader(byte[] bytes) {
         in = ByteBuffer.wrap(bytes).position(HEADER_BYTES);
@@ -87,14 +97,19 @@ final class ClassFileReader {
         var attributes = readAttributes();
         Optional.ofNullable(attributes.get("BootstrapMethods")).ifPresent(this::readBootstrapMethods);
         var methods = new LinkedHashMap<String, List<Use>>();
-        members.forEach((signature, code) ->
-                methods.put(signature, code.map(this::readCode).orElse(List.of())));
         var accessors = new LinkedHashMap<String, List<String>>();
-        members.forEach((signature, code) ->
-                code.flatMap(this::accessedFields).ifPresent(fields -> accessors.put(signature, fields)));
+        var ignoring = new LinkedHashMap<String, Boolean>();
+        for (var method : members) {
+            var signature = method.name + method.descriptor;
+            methods.put(signature, method.code.map(this::readCode).orElse(List.of()));
+            method.code.flatMap(this::accessedFields).ifPresent(fields -> accessors.put(signature, fields));
+            if (ignoresLastParameter(method)) {
+                ignoring.put(signature, (method.flags & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0);
+            }
+        }
         var source = attributes.get("SourceFile");
-        return new ClassFile(
-                name, source == null ? "Unknown Source" : text(at(source)), supertypes, methods, accessors);
+        var sourceFile = source == null ? "Unknown Source" : text(at(source));
+        return new ClassFile(name, sourceFile, supertypes, methods, accessors, lambdas, ignoring);
     }
 
     private void readConstants() throws IOException {
@@ -116,13 +131,14 @@ final class ClassFileReader {
         }
     }
 
-    /** Returns the offset of each member's code by its signature. */
-    private Map<String, Optional<Integer>> readMembers() {
-        var members = new LinkedHashMap<String, Optional<Integer>>();
+    private List<Declaration> readMembers() {
+        var members = new ArrayList<Declaration>();
         for (int count = next(); count > 0; count--) {
-            skip(2); // access flags
-            var signature = text(next()) + text(next());
-            members.put(signature, Optional.ofNullable(readAttributes().get("Code")));
+            members.add(new Declaration(
+                    next(),
+                    text(next()),
+                    text(next()),
+                    Optional.ofNullable(readAttributes().get("Code"))));
         }
         return members;
     }
@@ -160,9 +176,43 @@ final class ClassFileReader {
         int line = 0;
         for (int pc = 0; pc < length; pc += instructionLength(start, pc)) {
             line = lines.getOrDefault(pc, line);
-            use(start + pc, line).ifPresent(uses::add);
+            var use = use(start + pc, line);
+            use.ifPresent(uses::add);
+            if (use.isPresent() && opcode(start + pc) == INVOKEDYNAMIC) {
+                int next = pc + instructionLength(start, pc);
+                while (opcode(start + next) == GOTO && in.getShort(start + next + 1) > 0) { // leaves a conditional
+                    next += in.getShort(start + next + 1);
+                }
+                var passedAt = opcode(start + next) == INVOKEVIRTUAL ? lines.floorEntry(next) : null;
+                lambdas.add(new Lambda(
+                        use.get().target(), siteDescriptor(start + pc), passedAt == null ? 0 : passedAt.getValue()));
+            }
         }
         return uses;
+    }
+
+    /** Returns whether the last parameter of a method is a reference that its code never loads. */
+    private boolean ignoresLastParameter(Declaration method) {
+        var parameters = MethodTypeDesc.ofDescriptor(method.descriptor).parameterList();
+        if (method.code.isEmpty()
+                || parameters.isEmpty()
+                || parameters.getLast().isPrimitive()) {
+            return false;
+        }
+        int slot = Modifier.isStatic(method.flags) ? -1 : 0;
+        for (var parameter : parameters) {
+            slot += List.of("J", "D").contains(parameter.descriptorString()) ? 2 : 1;
+        }
+        int length = in.getInt(method.code.get() + 4);
+        int start = method.code.get() + 8;
+        for (int pc = 0; pc < length; pc += instructionLength(start, pc)) {
+            int opcode = opcode(start + pc);
+            // A method has at most 255 slots of parameters, so none is loaded by a wide instruction.
+            if (opcode == ALOAD ? opcode(start + pc + 1) == slot : opcode <= ALOAD_3 && opcode - ALOAD_0 == slot) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns the fields of a method that is one of the {@link ClassFile#accessors}. */
@@ -194,7 +244,7 @@ final class ClassFileReader {
     }
 
     /** Returns the source lines by the position of their first instruction. */
-    private Map<Integer, Integer> readLines() {
+    private TreeMap<Integer, Integer> readLines() {
         var lines = new TreeMap<Integer, Integer>();
         var table = readAttributes().get("LineNumberTable");
         if (table != null) {
@@ -209,13 +259,18 @@ final class ClassFileReader {
     private Optional<Use> use(int offset, int line) {
         int opcode = opcode(offset);
         if (opcode == INVOKEDYNAMIC) {
-            int site = constants[at(offset + 1)];
-            var descriptor = text(at(constants[at(site + 2)] + 2));
-            return lambdaBodies.get(at(site)).map(body -> new Use(body, line, returnedClass(descriptor)));
+            return lambdaBodies
+                    .get(at(constants[at(offset + 1)]))
+                    .map(body -> new Use(body, line, returnedClass(siteDescriptor(offset))));
         }
         return opcode == GETSTATIC || (opcode >= INVOKEVIRTUAL && opcode <= INVOKEINTERFACE)
                 ? Optional.of(new Use(member(at(offset + 1)), line, ""))
                 : Optional.empty();
+    }
+
+    /** Returns the descriptor of the {@code invokedynamic} instruction at an offset. */
+    private String siteDescriptor(int offset) {
+        return text(at(constants[at(constants[at(offset + 1)] + 2)] + 2));
     }
 
     private static String returnedClass(String descriptor) {

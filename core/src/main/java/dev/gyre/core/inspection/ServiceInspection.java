@@ -63,6 +63,11 @@ public final class ServiceInspection {
         return RESULTS.get(service);
     }
 
+    /** Returns whether a class, by its internal name, belongs to the JDK or to Gyre's libraries. */
+    static boolean isPlatform(String type) {
+        return PLATFORM.matcher(type).lookingAt();
+    }
+
     /** Returns a factory that reports the warnings for each service that it creates. */
     public static <M, S> ServiceFactory<M, S> checking(ServiceFactory<M, S> factory, Consumer<String> warnings) {
         return node -> {
@@ -172,7 +177,7 @@ public final class ServiceInspection {
 
     private boolean isOwn(String type) {
         return ownership.computeIfAbsent(
-                type, absent -> !PLATFORM.matcher(type).lookingAt() && (isOfSameDomain(type) || isInFolder(type)));
+                type, absent -> !isPlatform(type) && (isOfSameDomain(type) || isInFolder(type)));
     }
 
     private boolean isOfSameDomain(String type) {

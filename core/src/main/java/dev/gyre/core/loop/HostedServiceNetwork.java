@@ -59,7 +59,9 @@ final class HostedServiceNetwork<M> implements Network<M>, Gate {
         node.requireOwnThread("network().reply");
         requireComplete(request.src(), payload);
         try {
-            node.port.send(request.src(), OptionalLong.empty(), request.msgId(), payload, types);
+            if (node.scopes.admitReply(request)) {
+                node.port.send(request.src(), OptionalLong.empty(), request.msgId(), payload, types);
+            }
         } catch (MessageTooLarge e) {
             // The request has been executed, so the error must not be a definite one.
             node.answer(request, new RpcError(ErrorCode.CRASH, "the reply cannot be sent: " + e.getMessage()));
@@ -74,7 +76,9 @@ final class HostedServiceNetwork<M> implements Network<M>, Gate {
     @Override
     public void reply(Request request, RpcError error) {
         node.requireOwnThread("network().reply");
-        node.answer(request, error);
+        if (node.scopes.admitReply(request)) {
+            node.answer(request, error);
+        }
     }
 
     @Override

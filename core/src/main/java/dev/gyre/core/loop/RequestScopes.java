@@ -5,8 +5,10 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Message;
 import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
+import dev.gyre.core.Request;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.inspection.Callbacks;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -65,11 +67,27 @@ final class RequestScopes {
         return current.sender;
     }
 
+    /**
+     * Notes that the service replies to a request. Returns false if the reply must be dropped, because an exception has
+     * answered that request, and the network could deliver the second answer first.
+     */
+    boolean admitReply(Request request) {
+        var served = current.request;
+        if (served == null
+                || !served.body().msgId().equals(request.msgId())
+                || !served.src().equals(request.src())) {
+            return true;
+        }
+        current.hasReplied = true;
+        return !current.hasFailed;
+    }
+
     /** The scope of one request, or of code that serves none. */
     final class Scope extends Promise.Scope {
         private final @Nullable Message<?> request;
         private final @Nullable Principal sender;
         private boolean hasFailed;
+        private boolean hasReplied;
 
         private Scope(@Nullable Message<?> request, @Nullable Principal sender) {
             this.request = request;
@@ -121,6 +139,20 @@ final class RequestScopes {
             afterEvent.accept(() -> guard(Runnable::run, action));
         }
 
+        @Override
+        protected boolean owesReply() {
+            return expectsReply() && !hasReplied && !hasFailed;
+        }
+
+        @Override
+        protected boolean ignoresArgument(Object function) {
+            return expectsReply() && Callbacks.ignoresArgument(function);
+        }
+
+        private boolean expectsReply() {
+            return request != null && request.body().msgId().isPresent();
+        }
+
         /** Answers the request with an exception, or rethrows one that must stop the node. */
         void fail(Throwable failure) {
             switch (failure) {
@@ -135,7 +167,7 @@ final class RequestScopes {
         }
 
         private void answerWithCrash(Throwable bug) {
-            if (request != null && request.body().msgId().isPresent()) {
+            if (expectsReply()) {
                 answer(new RpcError(ErrorCode.CRASH, nodeId + " failed: " + LogText.truncate(bug.toString())));
             }
         }
@@ -143,7 +175,7 @@ final class RequestScopes {
         /** Sends at most one error for a request, although several of its callbacks may throw. */
         private void answer(RpcError error) {
             if (!hasFailed) {
-                hasFailed = request != null && request.body().msgId().isPresent();
+                hasFailed = expectsReply();
                 errors.accept(request, error);
             }
         }
