@@ -1,5 +1,6 @@
 package dev.gyre.compatibility;
 
+import dev.gyre.core.Internal;
 import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
@@ -17,16 +18,19 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javassist.CtClass;
+import javassist.CtMember;
 
 /**
  * A comparison of the public types in two sets of jars. It finds the changes that break a program which calls,
  * implements or deconstructs these types. japicmp compares classes and members. The parts of records, enums and sealed
- * types, on which patterns and exhaustive switches depend, are compared here. Annotations are ignored, so a deprecated
- * or internal type is protected like any other.
+ * types, on which patterns and exhaustive switches depend, are compared here. A deprecated type is protected like
+ * any other, and so is one that has become internal after the release.
  */
 final class ApiComparison {
     /**
@@ -41,13 +45,33 @@ final class ApiComparison {
             "dev.gyre.stream.control.Report$Failed",
             "dev.gyre.stream.control.RequestState$Status");
 
+    /** The part of a release that is protected. */
+    enum Scope {
+        /** All public types and members. */
+        EXPORTED,
+        /** Those that the release did not mark as {@link Internal}. */
+        SUPPORTED;
+
+        boolean covers(Optional<CtClass> released) {
+            return this == EXPORTED
+                    || released.filter(type -> type.hasAnnotation(Internal.class))
+                            .isEmpty();
+        }
+
+        boolean coversMember(Optional<? extends CtMember> released) {
+            return this == EXPORTED
+                    || released.filter(member -> member.hasAnnotation(Internal.class))
+                            .isEmpty();
+        }
+    }
+
     private ApiComparison() {}
 
     /**
      * Returns the breaking changes of each public type of the release, by the type's name. The list of a compatible
      * type is empty.
      */
-    static Map<String, List<String>> compare(Collection<Path> released, Collection<Path> current)
+    static Map<String, List<String>> compare(Collection<Path> released, Collection<Path> current, Scope scope)
             throws IOException, ClassNotFoundException {
         var oldPath = ClassPath.withLibraries(released);
         var newPath = ClassPath.withLibraries(current);
@@ -62,10 +86,12 @@ final class ApiComparison {
                 var after = loader(newPath)) {
             for (var type : new JarArchiveComparator(options).compare(archives(released), archives(current))) {
                 var name = type.getFullyQualifiedName();
-                if (type.getOldClass().isEmpty() || !isPublic(before.loadClass(name))) {
+                if (type.getOldClass().isEmpty()
+                        || !isPublic(before.loadClass(name))
+                        || !scope.covers(type.getOldClass())) {
                     continue;
                 }
-                var breaks = new ArrayList<>(breaks(type).toList());
+                var breaks = new ArrayList<>(breaks(type, scope).toList());
                 if (type.getNewClass().isPresent()) {
                     var oldParts = parts(before.loadClass(name));
                     var newParts = parts(after.loadClass(name));
@@ -84,17 +110,19 @@ final class ApiComparison {
     }
 
     /** Returns the changes of a class and of its members that break programs. */
-    private static Stream<String> breaks(JApiClass type) {
+    private static Stream<String> breaks(JApiClass type, Scope scope) {
         var name = type.getFullyQualifiedName();
-        var members = Stream.of(type.getConstructors(), type.getMethods())
-                .flatMap(List::stream)
+        var fields = type.getFields().stream().filter(one -> scope.coversMember(one.getOldFieldOptional()));
+        var members = Stream.<JApiBehavior>concat(
+                        type.getConstructors().stream().filter(one -> scope.coversMember(one.getOldConstructor())),
+                        type.getMethods().stream().filter(one -> scope.coversMember(one.getOldMethod())))
                 .filter(ApiComparison::wasVisible);
         return Stream.of(
                         breaks(type, name),
                         breaks(type.getSuperclass(), name),
                         type.getInterfaces().stream()
                                 .flatMap(one -> breaks(one, name + " is " + one.getFullyQualifiedName())),
-                        type.getFields().stream().flatMap(one -> breaks(one, name + "." + one.getName())),
+                        fields.flatMap(one -> breaks(one, name + "." + one.getName())),
                         members.flatMap(one -> breaks(one, name + "." + one.getName() + parameters(one))))
                 .flatMap(some -> some);
     }

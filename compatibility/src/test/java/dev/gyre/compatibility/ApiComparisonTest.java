@@ -2,6 +2,7 @@ package dev.gyre.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.compatibility.ApiComparison.Scope;
 import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,9 +28,8 @@ class ApiComparisonTest {
 
     private static final String CHANGED = """
             package sample;
+            import dev.gyre.core.Internal;
             public class Api {
-                @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME)
-                public @interface Internal {}
                 @Internal @Deprecated public static class Marked { @Deprecated public void run() {} public void stop() {} }
                 @Internal @Deprecated public static class Reduced {}
                 public record Point(int x, int y) { public Point(int x) { this(x, 0); } }
@@ -42,15 +42,41 @@ class ApiComparisonTest {
         var file = Files.writeString(Files.createDirectory(folder).resolve("Api.java"), source);
         var classes = Files.createDirectory(folder.resolve("classes"));
         var compiler = ToolProvider.getSystemJavaCompiler();
-        assertThat(compiler.run(null, null, null, "-cp", classes.toString(), "-d", classes.toString(), file.toString()))
+        var core = ClassPath.locationOf(Internal.class).toString();
+        assertThat(compiler.run(null, null, null, "-cp", core, "-d", classes.toString(), file.toString()))
                 .isZero();
         return Archive.packJar(classes, folder.resolve("api.jar"));
     }
 
     @Test
+    void internalApiOfAReleaseIsProtectedOnlyIfAllExportsAre(@TempDir Path folder) throws Exception {
+        var released = List.of(jar("""
+                package sample;
+                import dev.gyre.core.Internal;
+                public class Api {
+                    @Internal public int field;
+                    public Api() {}
+                    @Internal public Api(int size) {}
+                    @Internal public void hidden() {}
+                    public void supported() {}
+                    @Internal public static class Hidden {}
+                }
+                """, folder.resolve("old")));
+        var current = List.of(jar("package sample; public class Api {}", folder.resolve("new")));
+
+        assertThat(ApiComparison.compare(released, current, Scope.SUPPORTED))
+                .isEqualTo(Map.of("sample.Api", List.of("METHOD_REMOVED: sample.Api.supported()")));
+        assertThat(ApiComparison.compare(released, current, Scope.EXPORTED))
+                .containsKey("sample.Api$Hidden")
+                .hasEntrySatisfying("sample.Api", breaks -> assertThat(breaks).hasSize(4));
+    }
+
+    @Test
     void annotationsNeitherBreakATypeNorEndItsProtection(@TempDir Path folder) throws Exception {
         var changes = ApiComparison.compare(
-                List.of(jar(RELEASED, folder.resolve("old"))), List.of(jar(CHANGED, folder.resolve("new"))));
+                List.of(jar(RELEASED, folder.resolve("old"))),
+                List.of(jar(CHANGED, folder.resolve("new"))),
+                Scope.SUPPORTED);
 
         assertThat(changes)
                 .containsExactlyInAnyOrderEntriesOf(Map.of(

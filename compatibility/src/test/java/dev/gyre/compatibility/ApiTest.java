@@ -2,6 +2,7 @@ package dev.gyre.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.gyre.compatibility.ApiComparison.Scope;
 import dev.gyre.testsupport.Checkout;
 import dev.gyre.testsupport.Needs;
 import dev.gyre.testsupport.Program;
@@ -46,18 +47,25 @@ class ApiTest {
     private static final List<String> WITHOUT_JAVA_API = List.of("bom", "connectors/kubernetes");
 
     @Slow
-    @Test
     @Needs(Program.GIT)
-    void apiOfTheLastReleaseIsIntact(@TempDir Path folder) throws Exception {
-        assertCompatible(Release.last(), folder);
+    @ParameterizedTest
+    @MethodSource("dev.gyre.compatibility.Release#recent")
+    void apiOfARecentReleaseIsIntact(Release release, @TempDir Path folder) throws Exception {
+        assertCompatible(release, folder);
     }
 
     @ReleaseCheck
     @Needs(Program.GIT)
     @ParameterizedTest
-    @MethodSource("dev.gyre.compatibility.Release#earlier")
+    @MethodSource("earlierReleases")
     void apiOfAnEarlierReleaseIsIntact(Release release, @TempDir Path folder) throws Exception {
         assertCompatible(release, folder);
+    }
+
+    static List<Release> earlierReleases() {
+        return Release.all().stream()
+                .filter(release -> !Release.recent().contains(release))
+                .toList();
     }
 
     @Test
@@ -81,7 +89,9 @@ class ApiTest {
         var released = release.jars();
         var current = currentJars(folder);
         // All artifacts are compared at once, because a method may have moved to a supertype in another one.
-        var changes = ApiComparison.compare(released.values(), current.values());
+        // The internal API that 0.4.0 exported is protected by the comparison with that release, and no later one is.
+        var scope = release.sample().format() <= Release.FORMAT_OF_0_4 ? Scope.EXPORTED : Scope.SUPPORTED;
+        var changes = ApiComparison.compare(released.values(), current.values(), scope);
         var breaks = new ArrayList<String>();
         for (var artifact : released.keySet()) {
             var descriptor = artifact.module() + "/src/main/java/module-info.java";

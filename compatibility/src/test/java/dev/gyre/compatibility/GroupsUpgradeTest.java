@@ -28,9 +28,10 @@ import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A running cluster with several groups, which its program adds at each node, is upgraded node by node. */
 @Slow
@@ -102,12 +103,13 @@ class GroupsUpgradeTest {
         }
     }
 
-    @Test
-    void groupsServeThroughoutAndAreAdopted() throws Exception {
+    @ParameterizedTest
+    @MethodSource("dev.gyre.compatibility.Release#recent")
+    void groupsServeThroughoutAndAreAdopted(Release release) throws Exception {
         for (var id : List.of("n0", "n1", "n2")) {
             addresses.put(id, "127.0.0.1:" + FreePorts.next());
         }
-        try (var released = Version.load("released", Release.last().jars().values(), folder);
+        try (var released = Version.load("released", release.jars().values(), folder);
                 var current = Version.load("current", Artifact.allCurrent().values(), folder)) {
             try {
                 upgrade(released, current);

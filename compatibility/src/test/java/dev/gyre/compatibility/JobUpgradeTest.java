@@ -23,7 +23,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,9 +45,10 @@ class JobUpgradeTest {
     private Path folder = Path.of("");
 
     @Slow
-    @Test
-    void jobOfTheLastReleaseContinuesAndCountsEachRecordOnce() throws Exception {
-        upgrade(Release.last());
+    @ParameterizedTest
+    @MethodSource("dev.gyre.compatibility.Release#recent")
+    void jobOfARecentReleaseContinuesAndCountsEachRecordOnce(Release release) throws Exception {
+        upgrade(release);
     }
 
     @ReleaseCheck
@@ -59,8 +59,8 @@ class JobUpgradeTest {
     }
 
     static List<Release> earlierReleases() {
-        return Release.earlier().stream()
-                .filter(release -> release.sample().format() >= FIRST_FORMAT)
+        return Release.since(FIRST_FORMAT).stream()
+                .filter(release -> !Release.recent().contains(release))
                 .toList();
     }
 
@@ -95,7 +95,7 @@ class JobUpgradeTest {
                                                 ::contains));
             }
 
-            if (release.equals(Release.last())) {
+            if (release.sample().format() == Release.FORMAT_OF_0_3) {
                 reportDamageToTheRelease(cluster);
                 suspendThroughTheNewNode(cluster);
             }

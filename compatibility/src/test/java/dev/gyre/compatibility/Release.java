@@ -18,6 +18,12 @@ import java.util.Optional;
 record Release(Sample sample, String commit) {
     static final String COMMIT = "commit";
 
+    /** The stored format of release 0.3.0. */
+    static final int FORMAT_OF_0_3 = 17;
+
+    /** The stored format of release 0.4.0, which is the last one whose internal API is part of the promise. */
+    static final int FORMAT_OF_0_4 = 18;
+
     /** Returns all releases, oldest first. */
     static List<Release> all() {
         return Sample.with(COMMIT).stream().map(Release::of).toList();
@@ -25,6 +31,23 @@ record Release(Sample sample, String commit) {
 
     static Release last() {
         return all().getLast();
+    }
+
+    /** Returns the release that wrote a stored format. */
+    static Release withFormat(int format) {
+        return since(format).getFirst();
+    }
+
+    /** Returns the release that wrote a stored format and all later ones, oldest first. */
+    static List<Release> since(int format) {
+        return all().stream()
+                .filter(release -> release.sample().format() >= format)
+                .toList();
+    }
+
+    /** Returns 0.3.0 and all later releases, oldest first. */
+    static List<Release> recent() {
+        return since(FORMAT_OF_0_3);
     }
 
     /** Returns all releases but the last, oldest first. */

@@ -9,6 +9,9 @@ import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import dev.gyre.core.Internal;
+import dev.gyre.testsupport.Needs;
+import dev.gyre.testsupport.Program;
+import dev.gyre.testsupport.ReleaseBuilder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +29,8 @@ import org.junit.jupiter.api.Test;
 class SurfaceTest {
     /** Supported only because it encloses its settings. Its methods are internal, like the interface that it implements. */
     private static final String SETTINGS_HOLDER = "dev.gyre.stream.snapshot.ReplicatedSnapshots";
+
+    private static final String RELEASE_0_4 = "290ede3a258cfe754aae4fc9a83f677e1c186953";
 
     private static final Pattern MARKER = Pattern.compile("^ *@(dev\\.gyre\\.core\\.)?Internal\\b", Pattern.MULTILINE);
     private static final Pattern HIDDEN = Pattern.compile("\\* @hidden\\b");
@@ -78,6 +83,15 @@ class SurfaceTest {
         assertThat(known.stream().filter(name -> !internal.contains(name)))
                 .as("stale entries of %s", Surface.INTERNAL)
                 .isEmpty();
+    }
+
+    @Test
+    @Needs(Program.GIT)
+    void listOfInternalTypesIsNotExtended() throws Exception {
+        var released = new ReleaseBuilder(RELEASE_0_4).file(Surface.INTERNAL).orElseThrow();
+        assertThat(Surface.list(Surface.INTERNAL))
+                .as("the entries of %s, to which no line may be added", Surface.INTERNAL)
+                .isSubsetOf(released.lines().toList());
     }
 
     private static boolean isSupported(JavaMember member) {

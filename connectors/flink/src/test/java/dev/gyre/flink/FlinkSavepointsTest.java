@@ -192,7 +192,9 @@ class FlinkSavepointsTest {
                 "released/7/savepoint.zip",
                 "released/8/checkpoint.zip",
                 "released/17/savepoint.zip",
-                "released/17/checkpoint.zip"
+                "released/17/checkpoint.zip",
+                "released/18/savepoint.zip",
+                "released/18/checkpoint.zip"
             })
     void jobsResumeFromWhatAReleaseStored(String archive) throws Exception {
         ReleasedSamples.unpack(archive, folder);
