@@ -51,6 +51,11 @@ module dev.gyre.core {
             dev.gyre.stream,
             dev.gyre.workloads;
     exports dev.gyre.core.disk to
+            dev.gyre.admin,
+            dev.gyre.net,
+            dev.gyre.raft,
+            dev.gyre.replica,
+            dev.gyre.rocksdb,
             dev.gyre.stream;
     exports dev.gyre.core.explain to
             dev.gyre.junit,

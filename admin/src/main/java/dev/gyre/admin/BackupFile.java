@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import dev.gyre.core.disk.DurableFiles;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -107,11 +107,11 @@ public final class BackupFile {
     private BackupFile() {}
 
     /**
-     * Writes a backup that only its owner can read. An existing file is replaced atomically, after the new content has
-     * been synced to disk.
+     * Writes a backup that only its owner can read. An existing file is replaced atomically, and the new one is
+     * durable when this method returns.
      *
      * @param state the content as a node sends it
-     * @throws IOException if the file cannot be written, in which case an existing file is unchanged
+     * @throws IOException if the file cannot be written. An existing file is then unchanged, or completely replaced
      */
     public static void write(Path file, byte[] state) throws IOException {
         write(file, "", out -> out.write(state));
@@ -134,7 +134,7 @@ public final class BackupFile {
                 }
                 channel.force(true);
             }
-            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.replace(unfinished, file);
         } finally {
             Files.deleteIfExists(unfinished);
         }

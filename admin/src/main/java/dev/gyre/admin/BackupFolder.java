@@ -1,9 +1,9 @@
 package dev.gyre.admin;
 
+import dev.gyre.core.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.SortedMap;
@@ -58,7 +58,8 @@ final class BackupFolder {
                 StandardOpenOption.CREATE,
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.SYNC);
-        Files.move(unfinished, index, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.replace(unfinished, index);
+        DurableFiles.syncPath(folder);
     }
 
     /** Returns the kind of each group, after verifying the files that are present. */

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.gyre.core.disk.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -14,12 +15,10 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -133,10 +132,10 @@ final class WorkingDirectory implements AutoCloseable {
     private static void delete(Path directory, FileChannel marker) throws IOException {
         var markerFile = directory.resolve(MARKER);
         try (marker;
-                var files = Files.walk(directory)) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                if (!file.equals(directory) && !file.equals(markerFile)) {
-                    Files.delete(file);
+                var files = Files.list(directory)) {
+            for (var file : files.toList()) {
+                if (!file.equals(markerFile)) {
+                    FileTrees.delete(file);
                 }
             }
         } catch (UncheckedIOException e) {
@@ -148,11 +147,9 @@ final class WorkingDirectory implements AutoCloseable {
 
     /** Deletes a directory within this one, if it exists. What cannot be deleted now goes when this one is closed. */
     static void deleteTree(Path directory) {
-        try (var files = Files.exists(directory) ? Files.walk(directory) : Stream.<Path>empty()) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        } catch (IOException | UncheckedIOException e) {
+        try {
+            FileTrees.delete(directory);
+        } catch (IOException e) {
             log.warn("{} could not be deleted: {}", directory, e.toString());
         }
     }

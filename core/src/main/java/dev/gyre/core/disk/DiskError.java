@@ -35,6 +35,11 @@ public enum DiskError {
                 : OTHER;
     }
 
+    /** Returns whether the file system lacks the operation, which a sync reports as {@code EINVAL}; see fsync(2). */
+    static boolean isUnsupported(IOException failure) {
+        return reason(failure).equalsIgnoreCase("invalid argument");
+    }
+
     /** Returns the operating system's text without the file's name, which may contain any words. */
     private static String reason(IOException failure) {
         var message = String.valueOf(failure.getMessage());

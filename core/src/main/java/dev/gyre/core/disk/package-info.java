@@ -1,4 +1,4 @@
-/** The classification of the errors that file systems report. */
+/** Durable changes to folders, and the classification of the errors that file systems report. */
 @NullMarked
 package dev.gyre.core.disk;
 

@@ -10,18 +10,16 @@ import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageException.Kind;
 import dev.gyre.core.StorageFile;
 import dev.gyre.core.disk.DiskError;
+import dev.gyre.core.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -107,7 +105,7 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
             var file = folder.resolve(LOCK);
             if (!Files.exists(file)) {
                 // Sync before creating the lock file, so that the next start repeats it if this one is interrupted.
-                syncNames(folder);
+                DurableFiles.syncPath(folder);
             }
             return FolderLock.take(file)
                     .orElseThrow(() -> new StorageException(
@@ -125,33 +123,7 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
      * @throws IOException if the folder does not exist or a sync fails
      */
     public static void syncNames(Path folder) throws IOException {
-        for (var above : foldersAbove(folder)) {
-            try (var channel = FileChannel.open(above, StandardOpenOption.READ)) {
-                channel.force(true);
-            } catch (AccessDeniedException e) {
-                // Windows cannot open folders and persists names by itself. Elsewhere, the folder belongs to another
-                // user.
-                log.debug("{} cannot be synced: {}", above, e.toString());
-            }
-        }
-    }
-
-    static List<Path> foldersAbove(Path folder) throws IOException {
-        List<Path> found = new ArrayList<>();
-        var inner = folder.toRealPath();
-        for (var above = inner.getParent(); above != null && isOnSameDevice(above, inner); above = above.getParent()) {
-            found.add(above);
-        }
-        return found;
-    }
-
-    /**
-     * Returns whether two folders are on the same device. Some file systems above a mount point, such as autofs, reject
-     * syncs.
-     */
-    private static boolean isOnSameDevice(Path above, Path inner) throws IOException {
-        return !above.getFileSystem().supportedFileAttributeViews().contains("unix")
-                || Files.getAttribute(above, "unix:dev").equals(Files.getAttribute(inner, "unix:dev"));
+        DurableFiles.syncPath(folder);
     }
 
     static FileChannel openChannel(Path file) throws IOException {
@@ -199,11 +171,7 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
         openFiles.remove(from);
         openFiles.remove(to);
         try {
-            Files.move(
-                    source,
-                    folder.resolve(Storage.checkName(to)),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+            DurableFiles.rename(source, folder.resolve(Storage.checkName(to)));
         } catch (NoSuchFileException e) {
             throw missing(from, e);
         } catch (IOException e) {
@@ -240,11 +208,7 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
 
     @Override
     public Promise<Synced> sync() {
-        return sync(folder, () -> {
-            try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-                channel.force(true);
-            }
-        });
+        return sync(folder, () -> DurableFiles.syncFolder(folder));
     }
 
     /** A blocking fsync of a file or a folder. */

@@ -1,12 +1,11 @@
 package dev.gyre.core.host;
 
 import dev.gyre.core.Storage;
+import dev.gyre.core.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 
 /**
  * An empty file that tells a node's next process that a sync has failed.
@@ -42,9 +41,7 @@ final class FailedSyncMark {
                 }
             }
         }
-        try (var names = FileChannel.open(folder, StandardOpenOption.READ)) {
-            names.force(true);
-        }
+        DurableFiles.syncFolder(folder);
         Files.delete(mark);
     }
 

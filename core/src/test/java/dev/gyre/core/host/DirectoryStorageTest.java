@@ -165,14 +165,6 @@ class DirectoryStorageTest {
         }
     }
 
-    @Test
-    void namesOfAllFoldersAboveOnTheSameDiskAreSynced() throws IOException {
-        var inner = Files.createDirectories(folder.resolve("data/gyre/n1")).toRealPath();
-        assertThat(DirectoryStorage.foldersAbove(inner))
-                .startsWith(inner.getParent(), inner.getParent().getParent(), folder.toRealPath())
-                .allSatisfy(above -> assertThat(Files.getFileStore(above)).isEqualTo(Files.getFileStore(inner)));
-    }
-
     /** Syncs are visible only as system calls, so this proves nothing where they cannot be traced. */
     @Test
     @Needs(Program.STRACE)

@@ -3,6 +3,7 @@ package dev.gyre.net.training;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.config.CommandLine;
 import dev.gyre.core.config.Configuration;
+import dev.gyre.core.disk.FileTrees;
 import dev.gyre.core.health.TrainingFailure;
 import dev.gyre.core.host.NetworkHost;
 import dev.gyre.net.Address;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -146,7 +146,7 @@ public final class TrainingRun<M> {
             rehearse(place(folder), count);
         } finally {
             nodes.forEach(node -> node.stop().run());
-            delete(folder);
+            FileTrees.delete(folder);
         }
         requireNoFailure();
         if (served.get() == 0 && !requests.isEmpty()) {
@@ -259,14 +259,6 @@ public final class TrainingRun<M> {
             served.incrementAndGet();
         } else {
             lastFailure.set(outcome);
-        }
-    }
-
-    private static void delete(Path folder) throws IOException {
-        try (var files = Files.walk(folder)) {
-            for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.gyre.raft.engine;
 
+import dev.gyre.core.disk.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -9,9 +10,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -210,7 +209,8 @@ final class Upload {
             if (spool instanceof Spool.InFile incoming) {
                 incoming.keep(received);
                 var file = incoming.file().resolveSibling(FILE_PREFIX + id);
-                spool = new Spool.InFile(Files.move(incoming.file(), file, StandardCopyOption.ATOMIC_MOVE));
+                DurableFiles.replace(incoming.file(), file);
+                spool = new Spool.InFile(file);
             }
         }
         var upload = new Upload(id, size, digest, spool);

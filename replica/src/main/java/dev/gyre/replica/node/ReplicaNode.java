@@ -9,6 +9,7 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
+import dev.gyre.core.disk.FileTrees;
 import dev.gyre.core.loop.LogText;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftGroups;
@@ -34,12 +35,10 @@ import dev.gyre.replica.wire.Wire;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -270,13 +269,7 @@ public final class ReplicaNode {
 
     private static boolean deleteAll(List<Path> folders) throws IOException {
         for (var folder : folders) {
-            if (Files.exists(folder)) {
-                try (var files = Files.walk(folder)) {
-                    for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
-                        Files.delete(file);
-                    }
-                }
-            }
+            FileTrees.delete(folder);
         }
         return true;
     }

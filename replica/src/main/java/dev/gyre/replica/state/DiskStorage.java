@@ -1,6 +1,8 @@
 package dev.gyre.replica.state;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.disk.DurableFiles;
+import dev.gyre.core.disk.FileTrees;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.Folders;
@@ -15,7 +17,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
@@ -117,7 +118,7 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
     @Override
     public Optional<Commit> recover() throws IOException {
         if (!hasStarted && folder().isPresent()) {
-            Folders.deleteTree(folder().get().resolve(STAGING));
+            FileTrees.delete(folder().get().resolve(STAGING));
         }
         hasStarted = true;
         position = disk().lastCommit();
@@ -236,7 +237,7 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
                     try {
                         rehearseIn(staging, backup);
                     } finally {
-                        Folders.deleteTree(staging);
+                        FileTrees.delete(staging);
                     }
                 }
             }
@@ -298,7 +299,7 @@ final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C,
             var next = Files.createDirectories(folder.get()).resolve(BEFORE_RESTORE + ".next");
             Files.deleteIfExists(next);
             Files.write(next, bytes, StandardOpenOption.CREATE_NEW, StandardOpenOption.SYNC);
-            Files.move(next, next.resolveSibling(BEFORE_RESTORE), StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(next, next.resolveSibling(BEFORE_RESTORE));
             Folders.sync(folder.get());
             isRestoringBackup = true;
         }

@@ -8,6 +8,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Storage;
+import dev.gyre.core.disk.DurableFiles;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.Savepoint;
 import dev.gyre.stream.snapshot.SnapshotStore;
@@ -119,10 +120,10 @@ public record SavepointFolder(Path path) {
 
     /** Writes the listing durably. Call this after all objects have been written. */
     public CommittedSnapshot complete(int groups, CommittedSnapshot snapshot) throws IOException {
-        syncNames(path);
+        DurableFiles.syncFolder(path);
         write(LISTING, 0, SavepointListing.encode(groups, snapshot));
-        syncNames(path);
-        syncNames(path.resolve(".."));
+        DurableFiles.syncFolder(path);
+        DurableFiles.syncPath(path);
         return snapshot;
     }
 
@@ -146,15 +147,6 @@ public record SavepointFolder(Path path) {
             Files.delete(path);
         }
         return true;
-    }
-
-    /** Fsyncs a folder. Only POSIX file systems need and allow that. */
-    private void syncNames(Path folder) throws IOException {
-        if (isPosix()) {
-            try (var names = FileChannel.open(folder)) {
-                names.force(true);
-            }
-        }
     }
 
     private boolean isPosix() {

@@ -1,5 +1,6 @@
 package dev.gyre.stream.files;
 
+import dev.gyre.core.disk.DurableFiles;
 import dev.gyre.stream.snapshot.SnapshotLocation;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -140,7 +140,7 @@ public record FolderStore(Path root, SinkFileSystem disk) implements FileStore {
         SinkFileSystem.change(file, "created", () -> {
             write(root.resolve(scratch), content);
             disk.makeFolder(folderOf(file));
-            Files.move(root.resolve(scratch), file, StandardCopyOption.ATOMIC_MOVE);
+            DurableFiles.rename(root.resolve(scratch), file);
             disk.forceFolder(folderOf(file));
         });
     }

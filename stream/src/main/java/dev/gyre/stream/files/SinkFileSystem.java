@@ -2,7 +2,7 @@ package dev.gyre.stream.files;
 
 import dev.gyre.core.StorageException;
 import dev.gyre.core.disk.DiskError;
-import dev.gyre.core.host.DirectoryStorage;
+import dev.gyre.core.disk.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -12,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -141,7 +140,7 @@ public class SinkFileSystem {
         if (Files.exists(to) && Files.exists(from)) {
             throw new FileAlreadyExistsException(to.toString());
         }
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(from, to);
     }
 
     public void delete(Path file) throws IOException {
@@ -150,14 +149,12 @@ public class SinkFileSystem {
 
     /** Fsyncs a folder, which makes its directory entries durable. */
     public void forceFolder(Path folder) throws IOException {
-        try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        DurableFiles.syncFolder(folder);
     }
 
     /** Makes the name of a folder durable, and those of its ancestors, as far as this process may open them. */
     public void forcePath(Path folder) throws IOException {
-        DirectoryStorage.syncNames(folder);
+        DurableFiles.syncPath(folder);
     }
 
     /** Returns the sorted names of a folder's entries. */

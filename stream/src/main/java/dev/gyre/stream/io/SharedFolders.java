@@ -1,6 +1,7 @@
 package dev.gyre.stream.io;
 
 import dev.gyre.core.Internal;
+import dev.gyre.core.disk.DurableFiles;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.files.OutputFolder;
@@ -12,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 
@@ -102,7 +102,7 @@ public final class SharedFolders {
                     disk.write(channel, ByteBuffer.wrap((number + "\n").getBytes(StandardCharsets.US_ASCII)));
                     disk.force(channel);
                 }
-                Files.move(temporary, file(worker), StandardCopyOption.ATOMIC_MOVE);
+                DurableFiles.rename(temporary, file(worker));
                 disk.forceFolder(folder);
             });
         }

@@ -6,7 +6,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
-import dev.gyre.core.host.DirectoryStorage;
+import dev.gyre.core.disk.DurableFiles;
 import dev.gyre.stream.rows.DatabaseImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -165,7 +165,7 @@ public final class DirectorySnapshots implements AutoCloseable {
         files.createFolder(folder);
         try (var found = Files.newDirectoryStream(folder)) {
             if (!found.iterator().hasNext()) {
-                DirectoryStorage.syncNames(folder);
+                DurableFiles.syncPath(folder);
             }
         }
     }
