@@ -50,6 +50,22 @@ from_conda() {
     PATH=$PATH:$tools/$2/bin
 }
 
+# Sets jdk_21 to the folder of a JDK 21. Compiling for that release does not show the faults of its compiler or runtime.
+provide_jdk_21() {
+    for jdk_21 in "${JDK21:-}" /usr/lib/jvm/* "$tools/jdk-21/lib/jvm"; do
+        if [ -x "$jdk_21/bin/javac" ] && grep -qs '^JAVA_VERSION="21[."]' "$jdk_21/release"; then
+            return
+        fi
+    done
+    if ! command -v micromamba >/dev/null; then
+        echo "Install micromamba, or set JDK21 to the folder of a JDK 21" >&2
+        return 1
+    fi
+    micromamba create -q -y -p "$tools/jdk-21" -c conda-forge openjdk=21
+    # This JDK brings its own certificates, but Maven must trust those of the system.
+    [ ! -f /etc/ssl/certs/java/cacerts ] || ln -sf /etc/ssl/certs/java/cacerts "$jdk_21/lib/security/cacerts"
+}
+
 provide_postgres() {
     if ! command -v initdb >/dev/null && ! ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1; then
         as_root mkdir -p /etc/postgresql-common

@@ -20,14 +20,14 @@ jobs:
   check:
     name: ${{ matrix.stage }}
     runs-on: ubuntu-latest
-    timeout-minutes: ${{ (matrix.stage == 'release-check' || matrix.stage == 'search') && 180 || 45 }}
+    timeout-minutes: ${{ (matrix.stage == 'release-check' || matrix.stage == 'search') && 180 || 60 }}
     strategy:
       fail-fast: false
       matrix:
         stage: >-
           ${{ fromJSON((github.event_name == 'schedule' || inputs.nightly)
             && '["release-check", "search"]'
-            || '["readme", "lint", "test", "outside", "cluster", "kubernetes"]') }}
+            || '["readme", "lint", "test", "outside", "package", "cluster", "kubernetes"]') }}
     # .ci/run installs Debian's packages. Tests create network namespaces, and need their killed processes to be reaped.
     container:
       image: debian:bookworm

@@ -70,6 +70,16 @@ class SurfaceTest {
         assertThat(listed).isSorted().doesNotHaveDuplicates();
     }
 
+    /** A second type with the name of a released one breaks the programs that import both packages on demand. */
+    @Test
+    void noFurtherSupportedTypesShareAName() throws IOException {
+        var seen = new TreeSet<String>();
+        assertThat(Surface.list(Surface.SUPPORTED).stream()
+                        .map(name -> name.substring(name.lastIndexOf('.') + 1))
+                        .filter(name -> !seen.add(name)))
+                .containsExactlyInAnyOrder("Keyed", "ListOp", "Message", "RegisterOp");
+    }
+
     @Test
     void noFurtherInternalTypeIsExported() throws IOException {
         var internal = surface.exported().stream()
