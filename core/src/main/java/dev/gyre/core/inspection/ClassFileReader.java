@@ -47,6 +47,9 @@ final class ClassFileReader {
     private static final int INVOKEDYNAMIC = 0xba;
     private static final int WIDE = 0xc4;
 
+    /** Kotlin passes a lambda to a Java method inside a second one, which captures only it and forwards its argument. */
+    private static final String KOTLIN_ADAPTER = "(Lkotlin/jvm/functions/Function1;)";
+
     /** The length of each instruction by its opcode, in rows of 32. Those of variable length have 0. */
     private static final String LENGTHS = "11111111111111112323322222111111"
             + "11111111111111111111112222211111"
@@ -174,21 +177,32 @@ final class ClassFileReader {
         var lines = readLines();
         var uses = new ArrayList<Use>();
         int line = 0;
+        boolean followsLambda = false;
         for (int pc = 0; pc < length; pc += instructionLength(start, pc)) {
             line = lines.getOrDefault(pc, line);
             var use = use(start + pc, line);
             use.ifPresent(uses::add);
-            if (use.isPresent() && opcode(start + pc) == INVOKEDYNAMIC) {
-                int next = pc + instructionLength(start, pc);
-                while (opcode(start + next) == GOTO && in.getShort(start + next + 1) > 0) { // leaves a conditional
-                    next += in.getShort(start + next + 1);
-                }
-                var passedAt = opcode(start + next) == INVOKEVIRTUAL ? lines.floorEntry(next) : null;
-                lambdas.add(new Lambda(
-                        use.get().target(), siteDescriptor(start + pc), passedAt == null ? 0 : passedAt.getValue()));
+            boolean isLambda = use.isPresent() && opcode(start + pc) == INVOKEDYNAMIC;
+            if (isLambda) {
+                var descriptor = siteDescriptor(start + pc);
+                var body = followsLambda && descriptor.startsWith(KOTLIN_ADAPTER)
+                        ? lambdas.getLast().body()
+                        : use.orElseThrow().target();
+                lambdas.add(new Lambda(body, descriptor, lineOfCallAfter(start, pc, lines)));
             }
+            followsLambda = isLambda;
         }
         return uses;
+    }
+
+    /** Returns the line of the call that directly follows an instruction, or 0 if there is none. */
+    private int lineOfCallAfter(int start, int pc, TreeMap<Integer, Integer> lines) {
+        int next = pc + instructionLength(start, pc);
+        while (opcode(start + next) == GOTO && in.getShort(start + next + 1) > 0) { // leaves a conditional expression
+            next += in.getShort(start + next + 1);
+        }
+        var entry = opcode(start + next) == INVOKEVIRTUAL ? lines.floorEntry(next) : null;
+        return entry == null ? 0 : entry.getValue();
     }
 
     /** Returns whether the last parameter of a method is a reference that its code never loads. */
