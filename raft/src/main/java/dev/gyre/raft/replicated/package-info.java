@@ -1,5 +1,8 @@
 /**
- * The simplest way to replicate a service with Raft. You write the state as a record that implements
+ * A state machine that is replicated with Raft and speaks its own protocol, as a node under Maelstrom must. For a state
+ * machine in an ordinary application, use {@code Replica} of the artifact {@code gyre-replica}.
+ *
+ * <p>You write the state as a record that implements
  * {@link dev.gyre.raft.replicated.StateMachine}. {@link dev.gyre.raft.replicated.ReplicatedNode} adds the log,
  * linearizable reads, snapshots, membership changes, backups and a memory quota. This is a replicated counter:
  *
