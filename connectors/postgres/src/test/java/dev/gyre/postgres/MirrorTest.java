@@ -2,10 +2,12 @@ package dev.gyre.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.gyre.jdbc.JdbcMirror;
 import dev.gyre.jdbc.JdbcSink;
 import dev.gyre.stream.Job;
+import dev.gyre.stream.JobException;
 import dev.gyre.stream.LocalJob;
 import dev.gyre.stream.api.Change;
 import dev.gyre.stream.control.Answer;
@@ -154,11 +156,15 @@ class MirrorTest {
             }
             original.run("DELETE FROM users WHERE id = 0 OR id > 500");
 
-            String failure;
-            try (var running = LocalJob.start(reconciledShop(original, copy, "").startingFrom(savepoint), settings)) {
-                TestDatabase.awaitSlowly(() -> running.failure().isPresent());
-                failure = running.failure().orElseThrow().toString();
-            }
+            // The job may fail before its start has returned, or afterwards.
+            var failure = catchThrowableOfType(JobException.class, () -> {
+                        try (var running = LocalJob.start(
+                                reconciledShop(original, copy, "").startingFrom(savepoint), settings)) {
+                            TestDatabase.awaitSlowly(() -> running.failure().isPresent());
+                            running.await();
+                        }
+                    })
+                    .toString();
             assertThat(failure).contains("older savepoint");
             assertThat(copy.rows(users)).hasSize(1001);
 
