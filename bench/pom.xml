@@ -14,7 +14,6 @@
 
   <properties>
     <test.jit>${test.jit.short}</test.jit>
-    <microraft.version>0.7</microraft.version>
     <flink.version>2.3.0</flink.version>
   </properties>
 
@@ -24,32 +23,6 @@
       <artifactId>gyre-examples</artifactId>
     </dependency>
     <!-- Measured beside ours; none of them is in anything that is shipped. -->
-    <dependency>
-      <groupId>io.microraft</groupId>
-      <artifactId>microraft</artifactId>
-      <version>${microraft.version}</version>
-      <exclusions>
-        <exclusion>
-          <groupId>net.ju-n.maven.plugins</groupId>
-          <artifactId>checksum-maven-plugin</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.microraft</groupId>
-      <artifactId>microraft-store-sqlite</artifactId>
-      <version>${microraft.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>jraft-core</artifactId>
-      <version>1.3.15.bugfix</version>
-    </dependency>
-    <dependency>
-      <groupId>org.jgroups</groupId>
-      <artifactId>jgroups-raft</artifactId>
-      <version>1.1.4.Final</version>
-    </dependency>
     <dependency>
       <groupId>io.aeron</groupId>
       <artifactId>aeron-all</artifactId>
@@ -114,11 +87,6 @@
       <artifactId>gyre-stream</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.hazelcast</groupId>
-      <artifactId>hazelcast</artifactId>
-      <version>5.7.0</version>
-    </dependency>
-    <dependency>
       <groupId>org.apache.flink</groupId>
       <artifactId>flink-streaming-java</artifactId>
       <version>${flink.version}</version>
@@ -179,7 +147,7 @@
       <artifactId>gyre-formats</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Three builds of RocksDB have the same class names: Gyre's, Flink's, and that of SOFAJRaft, which stays in lib. -->
+    <!-- Gyre's build of RocksDB and Flink's have the same class names, so each gets a folder of its own. -->
     <dependency>
       <groupId>dev.gyre</groupId>
       <artifactId>gyre-rocksdb</artifactId>
@@ -218,20 +186,7 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <excludeArtifactIds>netty-all</excludeArtifactIds>
               <outputDirectory>${project.build.directory}/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Beside ours in one folder, the order of its files would decide which Netty a contender gets. -->
-            <id>netty-of-sofajraft</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeArtifactIds>netty-all</includeArtifactIds>
-              <outputDirectory>${project.build.directory}/lib-sofajraft</outputDirectory>
             </configuration>
           </execution>
           <execution>

@@ -51,10 +51,8 @@ public final class ChildJvm {
             "--add-opens=java.management/sun.management=ALL-UNNAMED",
             "--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED",
             "--enable-native-access=ALL-UNNAMED",
-            "--sun-misc-unsafe-memory-access=allow",
-            "-Djava.net.preferIPv4Stack=true",
-            "-Dorg.jooq.no-logo=true",
-            "-Dorg.jooq.no-tips=true");
+            "-Dsun.misc.unsafe.memory.access=allow", // as a property, since Java 21 refuses the option
+            "-Djava.net.preferIPv4Stack=true");
 
     private final Process process;
     private final List<Object> results = new ArrayList<>();
@@ -181,16 +179,9 @@ public final class ChildJvm {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(options);
         command.addAll(List.of("-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp"));
-        command.addAll(List.of(withOneNetty(contender), main.getName()));
+        command.addAll(List.of(BaselineClassPath.classPath(contender), main.getName()));
         command.addAll(arguments);
         return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-    }
-
-    /** SOFAJRaft brings an old Netty in one jar: that comes first for it, and last for all others. */
-    private static String withOneNetty(String contender) {
-        return Stream.of(BaselineClassPath.classPath(contender).split(File.pathSeparator))
-                .sorted(Comparator.comparing(entry -> entry.contains("netty-all-") != contender.equals("sofajraft")))
-                .collect(Collectors.joining(File.pathSeparator));
     }
 
     /** Runs a command until it ends, or until patience does. */

@@ -1,5 +1,5 @@
 /**
- * The interface between the Raft benchmark and the libraries it compares. A {@link dev.gyre.bench.raft.RaftContender}
+ * The interface between the Raft benchmark and the variants it compares. A {@link dev.gyre.bench.raft.RaftContender}
  * starts a group of three replicas, a {@link dev.gyre.bench.raft.GroupUnderTest} accepts operations, and each replica
  * counts them in a {@link dev.gyre.bench.raft.CountingStateMachine}.
  *

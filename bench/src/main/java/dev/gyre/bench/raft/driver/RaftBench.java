@@ -18,11 +18,11 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The {@code bench/run raft} benchmark. Measures three-replica groups of Gyre and of other Raft libraries in turn. */
+/** The {@code bench/run raft} benchmark. Measures three-replica groups of Gyre. */
 @Command(
         name = "bench/run raft",
         description =
-                "Compares the logs of Raft libraries: throughput and latency of three replicas, without a client.")
+                "Measures the Raft log: throughput and latency of three replicas, without a client.")
 public final class RaftBench extends AbstractBenchCommand {
     /** How replicas reach each other. */
     enum Transport {
@@ -36,7 +36,7 @@ public final class RaftBench extends AbstractBenchCommand {
     @Option(
             names = "--transport",
             description =
-                    "local: all replicas in one JVM, only for libraries that then pass messages by reference (default);"
+                    "local: all replicas in one JVM, which pass messages by reference (default);"
                             + " tcp: one JVM per replica.")
     private Transport transport = Transport.LOCAL;
 

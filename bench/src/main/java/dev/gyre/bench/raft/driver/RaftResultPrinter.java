@@ -16,11 +16,7 @@ final class RaftResultPrinter {
     private final PrintStream out = System.out;
     private final List<Result> results = new ArrayList<>();
 
-    private record Result(String name, MeasuredIntervalSummary<RaftIntervalStats> series) {
-        double rate() {
-            return series.median().rate();
-        }
-    }
+    private record Result(String name, MeasuredIntervalSummary<RaftIntervalStats> series) {}
 
     void header(List<RaftContender> contenders, String heap, String fileSystem, boolean isApart) {
         out.println(ChildJvm.machine() + ", heap " + heap + ", disk " + fileSystem);
@@ -89,17 +85,12 @@ final class RaftResultPrinter {
                 more);
     }
 
-    /** Prints the ratio of ours to the best of the others. */
+    /** Prints the ratios to an older commit and between the variants. */
     void endRow() {
         if (results.isEmpty() || !results.getFirst().name().equals(RaftContenders.OURS)) {
             return;
         }
         var ours = results.getFirst();
-        results.stream()
-                .filter(result -> !result.name().startsWith(RaftContenders.OURS))
-                .max(Comparator.comparingDouble(Result::rate))
-                .ifPresent(
-                        best -> out.printf("  %s / %s = %.2f%n", ours.name(), best.name(), ours.rate() / best.rate()));
         for (var variant : results) {
             if (BaselineClassPath.isTwin(variant.name())) {
                 printPaired(ours, variant);

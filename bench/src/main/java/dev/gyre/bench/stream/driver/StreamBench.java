@@ -18,12 +18,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The {@code bench/run stream} benchmark. Measures keyed dataflows on Gyre, other engines and hand-written code in
- * turn.
+ * The {@code bench/run stream} benchmark. Measures the inner loops of keyed dataflows.
  */
 @Command(
         name = "bench/run stream",
-        description = "Compares dataflow engines on two threads: throughput, snapshot duration and latency.")
+        description = "Measures dataflows on two threads: throughput, snapshot duration and latency.")
 public final class StreamBench extends AbstractBenchCommand {
     private static final Duration GRACE = Duration.ofMinutes(3);
 
@@ -38,8 +37,8 @@ public final class StreamBench extends AbstractBenchCommand {
             names = "--contenders",
             split = ",",
             paramLabel = "NAME",
-            description = "Contenders to run (default: all). The names ours, jet, flink and hand select all variants"
-                    + " of that engine, and three selects all variants on three nodes. ours-objects selects only"
+            description = "Contenders to run (default: all). The name ours selects all variants"
+                    + " of a local job, and three selects all variants on three nodes. ours-objects selects only"
                     + " the first variant of ours.")
     private List<String> names = List.of();
 

@@ -1,20 +1,14 @@
 package dev.gyre.bench.stream.driver;
 
 import dev.gyre.bench.stream.StreamContender;
-import dev.gyre.bench.stream.baseline.HandWritten;
-import dev.gyre.bench.stream.flink.FlinkContender;
 import dev.gyre.bench.stream.gyre.LocalJobContenders;
 import dev.gyre.bench.stream.gyre.SnapshotStoreVariant;
-import dev.gyre.bench.stream.jet.JetCoreContender;
 import java.util.List;
 
-/** The dataflow engines that are measured, in the order of the results. */
+/** The variants of Gyre that are measured, in the order of the results. */
 final class StreamContenders {
     /** What ours is called. */
     static final String OURS = "ours";
-
-    /** The engine of the bound, which is no peer: ratios to it are printed apart. */
-    static final String BOUND = "hand";
 
     private StreamContenders() {}
 
@@ -24,12 +18,7 @@ final class StreamContenders {
                 LocalJobContenders.NUMBERS,
                 SnapshotStoreVariant.IN_MEMORY.contender(),
                 SnapshotStoreVariant.ON_RAFT.contender(),
-                SnapshotStoreVariant.ON_DISK.contender(),
-                JetCoreContender.CONTENDER,
-                FlinkContender.DATA_STREAM,
-                FlinkContender.HOSTING_GYRE,
-                HandWritten.OBJECTS,
-                HandWritten.PRIMITIVES);
+                SnapshotStoreVariant.ON_DISK.contender());
     }
 
     /** One contender of that name, or all variants of an engine of that name. The variant that is called like its engine is had alone by {@code ours-objects}. */

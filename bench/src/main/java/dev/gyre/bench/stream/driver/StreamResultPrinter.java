@@ -6,7 +6,6 @@ import dev.gyre.bench.MeasuredIntervalSummary;
 import dev.gyre.bench.OwnAndForeignCpuMeter;
 import dev.gyre.bench.stream.StreamContender;
 import dev.gyre.bench.stream.Workload;
-import dev.gyre.bench.stream.flink.FlinkContender;
 import dev.gyre.bench.stream.gyre.SnapshotStoreVariant;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -72,22 +71,11 @@ final class StreamResultPrinter {
                 series.spread("  of %d: %,.0f to %,.0f"));
     }
 
-    /** Prints the ratios of ours, in each of its forms, to the best peer and to the bounds: of rates, or of the 99th percentiles. */
+    /** Prints the ratios to an older commit, and the cost of each place in which three nodes can keep snapshots. */
     void end() {
-        rows.stream().filter(StreamResultPrinter::isOurs).forEach(ours -> {
-            BaselineClassPath.withTwin(ours.name()).stream()
-                    .skip(1)
-                    .forEach(twin -> named(twin).ifPresent(old -> ratio(ours, old)));
-            best(row -> !isOurs(row)
-                            && !BaselineClassPath.isTwin(row.name())
-                            && !isBound(row)
-                            && !isThree(row)
-                            && !row.name().equals(FlinkContender.HOSTING_GYRE.name()))
-                    .ifPresent(peer -> ratio(ours, peer));
-            rows.stream().filter(StreamResultPrinter::isBound).forEach(bound -> ratio(ours, bound));
-        });
-        named(FlinkContender.HOSTING_GYRE.name())
-                .ifPresent(hosted -> named("flink").ifPresent(flink -> ratio(hosted, flink)));
+        rows.stream().filter(StreamResultPrinter::isOurs).forEach(ours -> BaselineClassPath.withTwin(ours.name()).stream()
+                .skip(1)
+                .forEach(twin -> named(twin).ifPresent(old -> ratio(ours, old))));
         var three = named(SnapshotStoreVariant.NAME);
         rows.stream()
                 .filter(row -> isThree(row) && !row.name().equals(SnapshotStoreVariant.NAME))
@@ -124,17 +112,6 @@ final class StreamResultPrinter {
         return StreamContenders.engine(row.name()).equals(SnapshotStoreVariant.NAME);
     }
 
-    private static boolean isBound(Row row) {
-        return StreamContenders.engine(row.name()).equals(StreamContenders.BOUND);
-    }
-
-    private Optional<Row> best(Predicate<Row> among) {
-        Comparator<Row> better = isPaced
-                ? Comparator.comparingDouble((Row row) -> -row.window().p99Millis())
-                : Comparator.comparingDouble(row -> row.window().rate());
-        return rows.stream().filter(among).max(better);
-    }
-
     private void ratio(Row ours, Row other) {
         boolean isNoisy = ours.window().isNoisy() || other.window().isNoisy();
         var mark = isNoisy ? "!" : "";
@@ -146,16 +123,9 @@ final class StreamResultPrinter {
                     ours.window().p50Millis() / other.window().p50Millis(),
                     ours.window().p99Millis() / other.window().p99Millis(),
                     mark);
-        } else if (BaselineClassPath.isTwin(other.name())) {
-            out.printf(
-                    "  %s / %s = %s%n", ours.name(), other.name(), ours.series().ratioTo(other.series()));
         } else {
             out.printf(
-                    "  %s / %s = %.2f%s%n",
-                    ours.name(),
-                    other.name(),
-                    ours.window().rate() / other.window().rate(),
-                    mark);
+                    "  %s / %s = %s%n", ours.name(), other.name(), ours.series().ratioTo(other.series()));
         }
     }
 }
