@@ -88,7 +88,7 @@ record Container(
      * The inputs from which a container is rebuilt.
      *
      * @param items the elements, or the entries of a map, in iteration order
-     * @param capacity the size of a hash table
+     * @param capacity the size of a hash table, or the variant of one of the {@link FixedCollections}
      * @param itemType the declared class of the elements, or of the keys of a map
      */
     record Recipe(
@@ -177,27 +177,20 @@ record Container(
                         recipe -> Arrays.asList(recipe.items.toArray())),
                 Arrays.asList(1, 2));
         addFixed(
-                immutable(
-                        "List.of",
-                        Behavior.SEQUENCE,
-                        List.class,
-                        recipe -> recipe.items.stream().toList()),
+                immutable("List.of", Behavior.SEQUENCE, List.class, FixedCollections::list),
                 List.of(),
                 List.of(1),
                 Collections.emptyList(),
-                Collections.singletonList(1));
+                Collections.singletonList(1),
+                Collections.nCopies(1, 1));
         addFixed(
-                immutable("Set.of", Behavior.HASHED, Set.class, recipe -> Set.copyOf(recipe.items)),
+                immutable("Set.of", Behavior.HASHED, Set.class, FixedCollections::set),
                 Set.of(),
                 Set.of(1),
                 Collections.emptySet(),
                 Collections.singleton(1));
         addFixed(
-                immutable(
-                        "Map.of",
-                        Behavior.HASHED,
-                        Map.class,
-                        recipe -> Map.ofEntries(recipe.items.toArray(new Map.Entry<?, ?>[0]))),
+                immutable("Map.of", Behavior.HASHED, Map.class, FixedCollections::map),
                 Map.of(),
                 Map.of(1, 1),
                 Collections.emptyMap(),

@@ -60,12 +60,13 @@ final class Contents {
     }
 
     /**
-     * Returns the size of the table of a {@code HashMap} or {@code HashSet}, on which its iteration order depends; null
-     * for other classes, and if adding the items to a new instance gives the same size.
+     * Returns the size of the table of a {@code HashMap} or {@code HashSet}, on which its iteration order depends, or null
+     * if adding the items to a new instance gives the same size. For other classes, it returns their
+     * {@linkplain FixedCollections#variantOf variant}.
      */
     static @Nullable Integer unusualCapacity(Object value, int size) {
         if (value.getClass() != HashMap.class && value.getClass() != HashSet.class) {
-            return null;
+            return FixedCollections.variantOf(value);
         }
         // A spliterator halves the table until one bucket is left.
         var keys = value instanceof Map<?, ?> map ? map.keySet() : (Set<?>) value;

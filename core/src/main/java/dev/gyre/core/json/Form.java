@@ -44,7 +44,7 @@ record Form(
         OBJECT,
         /** One value. */
         WRAPPER,
-        /** The size of the hash table or 0, the number of items, and for each item a value for each child. */
+        /** The {@linkplain Shape#capacity capacity} or 0, the number of items, and for each item a value for each child. */
         CONTAINER,
         /** The JSON of a {@link Shape} and that of the value, each after its length. */
         JSON

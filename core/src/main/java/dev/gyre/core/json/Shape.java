@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind a {@link Container}, a {@link Wrapper}, a class or prototype of the {@link Catalog}, or {@link #NULL}'s
  * @param comparator a comparator of the {@link Catalog}
- * @param capacity the size of a hash table
+ * @param capacity the size of a hash table, or the variant of one of the {@link FixedCollections}
  * @param id the same number at every reference to one mutable object
  * @param json the value of a field that Jackson does not carry
  * @param content the value in a wrapper

@@ -56,6 +56,8 @@ record Wrapper(String name, Class<?> type, Function<@Nullable Object, Object> wr
         Wrapper.<SortedMap<Object, Object>>view("unmodifiableSortedMap", map, Collections::unmodifiableSortedMap);
         Wrapper.<NavigableMap<Object, Object>>view(
                 "unmodifiableNavigableMap", map, Collections::unmodifiableNavigableMap);
+        view("unmodifiableNavigableSet", set, empty -> Collections.emptyNavigableSet());
+        view("unmodifiableNavigableMap", map, empty -> Collections.emptyNavigableMap());
         view("synchronizedList", list, (List<Object> all) -> Collections.synchronizedList(all));
         view("synchronizedList", new ArrayList<>(), (List<Object> all) -> Collections.synchronizedList(all));
         Wrapper.<Set<Object>>view("synchronizedSet", set, Collections::synchronizedSet);
