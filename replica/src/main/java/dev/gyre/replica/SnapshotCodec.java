@@ -17,7 +17,12 @@ public interface SnapshotCodec<S> {
     /** Writes the whole state, in less than 2 GiB. If this fails, the replica keeps its log and reports a problem. */
     void write(S machine, OutputStream out) throws IOException;
 
-    /** Returns a new machine with the state that {@link #write} has written. If this fails, the replica stops. */
+    /**
+     * Returns a new machine with the state that {@link #write} has written. It must not change any other machine.
+     *
+     * <p>A replica also calls this to check each snapshot before it discards its log, and drops the result. If that fails, it keeps
+     * the log and reports a problem. If a stored snapshot cannot be read, the replica stops.
+     */
     S read(InputStream in) throws IOException;
 
     /**

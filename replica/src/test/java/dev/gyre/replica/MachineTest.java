@@ -197,6 +197,40 @@ class MachineTest {
     }
 
     @Test
+    void logIsKeptIfTheCodecCannotReadWhatItWrites() {
+        var codec = new SnapshotCodec<Tape>() {
+            @Override
+            public void write(Tape machine, OutputStream out) throws IOException {
+                machine.content.writeTo(out);
+            }
+
+            @Override
+            public Tape read(InputStream in) throws IOException {
+                throw new IOException("the format is unknown");
+            }
+        };
+        var defaults = RaftSettings.defaults();
+        var spec = ReplicaSpec.of(Tape.class, Tape::new)
+                .withCommandCodec(EntryCodec.bytes())
+                .withReplyCodec(EntryCodec.bytes())
+                .withSnapshotCodec(codec)
+                .withRaftSettings(new RaftSettings(
+                        defaults.timing(), defaults.limits(), new Compaction(1024, 256, 512), defaults.leaseDrift()));
+        Script.run(spec, script -> {
+            var client = script.client(spec);
+            for (int i = 1; i <= 40; i++) {
+                int length = i;
+                script.call(
+                        () -> client.submit(new byte[1]),
+                        reply -> assertThat(reply.orThrow()).hasSize(length));
+                if (i == 30) {
+                    script.restartAll();
+                }
+            }
+        });
+    }
+
+    @Test
     void machineThatJsonCannotStoreIsRefusedAtTheStart() {
         var spec = ReplicaSpec.of(Tape.class, Tape::new);
 

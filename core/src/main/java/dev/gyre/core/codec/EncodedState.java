@@ -41,10 +41,9 @@ public interface EncodedState {
     void writeTo(OutputStream out) throws IOException;
 
     /**
-     * Completes the check that the state can be restored, which must precede storing the snapshot. It reads the snapshot back
-     * only if code of the application could change a value on the way.
+     * Completes the check that the state can be restored, which must precede storing the snapshot. It reads the snapshot back.
      *
-     * @throws IOException if the state would come back changed
+     * @throws IOException if the snapshot cannot be read, or the state would come back changed
      */
     void verify() throws IOException;
 

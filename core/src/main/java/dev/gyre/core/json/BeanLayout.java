@@ -90,7 +90,7 @@ final class BeanLayout extends Layout {
         if (hasComputingConstructor && !hasSetters && writer.mutableObjects() == mutableObjects) {
             requireSameAfterConstruction(value);
         } else if (hasComputingConstructor || hasSetters) {
-            writer.suspect(type.getName()); // that code must not be given the state's own mutable objects
+            writer.observedBy(type.getName()); // that code must not be given the state's own mutable objects
         }
         return Digest.mix(seed, hash);
     }
@@ -119,8 +119,16 @@ final class BeanLayout extends Layout {
     Object read(BinaryReader reader) throws IOException {
         int sharedObjects = reader.sharedObjects();
         var arguments = defaults.clone();
+        boolean isComplete = true;
         for (var property : parameters) {
             arguments[property.parameter] = reader.read();
+            isComplete &= !BinaryReader.isDiscarded(arguments[property.parameter]);
+        }
+        if (!isComplete) {
+            for (int i = parameters.length; i < properties.length; i++) {
+                reader.read();
+            }
+            return BinaryReader.discarded();
         }
         var object = bean.create(type, arguments);
         if (isRecord) {
@@ -139,6 +147,9 @@ final class BeanLayout extends Layout {
     private void assign(Object object, Property property, BinaryReader reader) throws IOException {
         int sharedObjects = reader.sharedObjects();
         var value = reader.read();
+        if (BinaryReader.isDiscarded(value)) {
+            return;
+        }
         if (property.setter == null || value == null) {
             property.member.set(object, value);
         } else {

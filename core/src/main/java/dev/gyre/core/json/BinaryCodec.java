@@ -23,8 +23,10 @@ import java.util.stream.Stream;
  *   <li>A snapshot with a form that this program would not write is converted by the {@link Transcoder}, and read as JSON.
  * </ul>
  *
- * <p>Values are taken from fields and put into fields, so only a constructor, a setter or the ordering of mutable elements can
- * change one. A snapshot is read back only if it involves such code. Thread-safe.
+ * <p>Every snapshot is read back before it is stored. Values are taken from fields and put into fields, so only a constructor, a
+ * setter or an ordering that is given mutable objects can change one. Such code needs complete values, so a state that has it is
+ * rebuilt whole, and compared with the original. Any other is read {@linkplain BinaryReader#discarding in portions}, and needs no
+ * second copy in the heap. Thread-safe.
  */
 final class BinaryCodec {
     private final Layouts layouts;
@@ -82,7 +84,7 @@ final class BinaryCodec {
         private final BlockOutput values;
         private final Summary summary;
         private final List<Layout> used;
-        private final List<String> suspects;
+        private final List<String> observers;
         private final int references;
 
         Encoded(BinaryWriter writer, Schema schema, Summary summary) throws IOException {
@@ -91,7 +93,7 @@ final class BinaryCodec {
             head = schema.toBytes();
             values = writer.out;
             used = writer.used();
-            suspects = writer.suspects();
+            observers = writer.observers();
             references = writer.references();
         }
 
@@ -118,12 +120,13 @@ final class BinaryCodec {
 
         @Override
         public void verify() throws IOException {
-            if (suspects.isEmpty()) {
-                return;
-            }
             var writer = new BinaryWriter(layouts, new BlockOutput(false));
             long hash;
             try {
+                if (observers.isEmpty()) {
+                    BinaryReader.discarding(values.toInput(), schema, used).read();
+                    return;
+                }
                 hash = writer.write(new BinaryReader(values.toInput(), schema, used).read(), root);
             } catch (IOException | RuntimeException e) { // code of the application runs here
                 throw new IOException(StateCodec.refusal(root.raw, StateCodec.reasonOf(e)), e);
@@ -135,7 +138,7 @@ final class BinaryCodec {
                 throw new IOException(StateCodec.refusal(
                         root.raw,
                         "a value would come back changed, by a constructor, a setter or the order of the elements of "
-                                + String.join(" or ", suspects) + ". StateCodec.encode names the value"));
+                                + String.join(" or ", observers) + ". StateCodec.encode names the value"));
             }
         }
 

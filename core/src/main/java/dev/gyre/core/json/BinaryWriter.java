@@ -41,7 +41,7 @@ final class BinaryWriter {
     private final IdentityHashMap<Object, Visit> visits = new IdentityHashMap<>();
     private final IdentityHashMap<Comparator<?>, Optional<String>> comparatorNames = new IdentityHashMap<>();
     private final SortedSet<Long> shared = new TreeSet<>();
-    private final Set<String> suspects = new LinkedHashSet<>();
+    private final Set<String> observers = new LinkedHashSet<>();
     private int mutableObjects;
     private int depth;
     private int references;
@@ -128,13 +128,13 @@ final class BinaryWriter {
         return references;
     }
 
-    /** Notes a type whose values may come back changed, so that the snapshot has to be read back. */
-    void suspect(String type) {
-        suspects.add(type);
+    /** Notes a type whose constructor, setter or ordering is given mutable objects of the state when it is read. */
+    void observedBy(String type) {
+        observers.add(type);
     }
 
-    List<String> suspects() {
-        return List.copyOf(suspects);
+    List<String> observers() {
+        return List.copyOf(observers);
     }
 
     /** Returns the layouts in the order of their tags. */

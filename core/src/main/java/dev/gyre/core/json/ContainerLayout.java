@@ -47,7 +47,7 @@ final class ContainerLayout extends Layout {
         if (keys == null
                 && container.behavior() != Container.Behavior.SEQUENCE
                 && writer.mutableObjects() != mutableObjects) {
-            writer.suspect(form.declared()); // an element may have changed since it was hashed or sorted
+            writer.observedBy(form.declared()); // an element may have changed since it was hashed or sorted
         }
         return Digest.mix(hash, count);
     }
@@ -61,19 +61,17 @@ final class ContainerLayout extends Layout {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the comparator and the map have had these items before
+    @SuppressWarnings("unchecked") // the map has had these items before
     Object read(BinaryReader reader) throws IOException {
-        int capacity = reader.in.readIndex(Integer.MAX_VALUE);
+        int stored = reader.in.readIndex(Integer.MAX_VALUE);
         int count = reader.in.readCount();
+        int capacity = stored == 0 ? Contents.usualCapacity(count) : stored;
+        if (reader.isDiscarding()) {
+            return readPortions(reader, count, Math.min(capacity, Container.INITIAL_CAPACITY));
+        }
         List<@Nullable Object> all = new ArrayList<>();
-        var recipe = new Container.Recipe(
-                all,
-                (Comparator<Object>) comparator,
-                capacity == 0 ? Contents.usualCapacity(count) : capacity,
-                (keys == null ? items : keys).raw);
         if (keys != null && container.isMutable()) {
-            var map =
-                    (Map<@Nullable Object, @Nullable Object>) container.build().apply(recipe);
+            var map = (Map<@Nullable Object, @Nullable Object>) build(all, capacity);
             for (int i = 0; i < count; i++) {
                 map.put(reader.read(), reader.read());
             }
@@ -82,6 +80,31 @@ final class ContainerLayout extends Layout {
         for (int i = 0; i < count; i++) {
             all.add(keys == null ? reader.read() : Contents.entry(reader.read(), reader.read()));
         }
-        return container.build().apply(recipe);
+        return build(all, capacity);
+    }
+
+    /** Builds a container of each portion of the items, and returns the last. The reader discards it unless it is the only one. */
+    private Object readPortions(BinaryReader reader, int count, int capacity) throws IOException {
+        List<@Nullable Object> portion = new ArrayList<>();
+        long start = reader.in.position();
+        for (int i = 0; i < count; i++) {
+            if (reader.endsPortion(start)) {
+                var unused = build(portion, capacity);
+                portion.clear();
+                start = reader.in.position();
+            }
+            var first = reader.read();
+            var item = keys == null ? first : Contents.entry(first, reader.read()); // a map does not look at its values
+            if (!BinaryReader.isDiscarded(first)) {
+                portion.add(item);
+            }
+        }
+        return build(portion, capacity);
+    }
+
+    @SuppressWarnings("unchecked") // the comparator has ordered these items before
+    private Object build(List<@Nullable Object> all, int capacity) {
+        var itemType = (keys == null ? items : keys).raw;
+        return container.build().apply(new Container.Recipe(all, (Comparator<Object>) comparator, capacity, itemType));
     }
 }

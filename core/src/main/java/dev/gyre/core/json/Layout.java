@@ -100,7 +100,10 @@ abstract class Layout {
 
         @Override
         Object read(BinaryReader reader) throws IOException {
-            return wrapper.wrap().apply(reader.read());
+            var value = reader.read();
+            return BinaryReader.isDiscarded(value)
+                    ? BinaryReader.discarded()
+                    : wrapper.wrap().apply(value);
         }
     }
 }

@@ -2,7 +2,6 @@ package dev.gyre.replica.state;
 
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import dev.gyre.core.json.StateCodec;
-import dev.gyre.raft.engine.BufferedImage;
 import dev.gyre.raft.engine.HeapFormat;
 import dev.gyre.raft.engine.State;
 import dev.gyre.raft.engine.WholeInput;
@@ -11,6 +10,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -20,6 +20,27 @@ import java.util.zip.CheckedOutputStream;
 
 /** The format of an application's codec. A machine is assumed to take as much heap as its encoding. */
 final class CustomFormat<S> implements HeapFormat<S> {
+    @SuppressWarnings("ArrayRecordComponent") // Never changed or compared.
+    private record Written(SnapshotCodec<?> codec, byte[] bytes, Optional<State.Hash> hash) implements State.Image {
+        @Override
+        public void write(OutputStream out) throws IOException {
+            out.write(bytes);
+        }
+
+        @Override
+        public OptionalLong sizeBytes() {
+            return OptionalLong.of(counted(bytes.length));
+        }
+
+        @Override
+        public void verify() throws IOException {
+            try {
+                Objects.requireNonNull(codec.read(new ByteArrayInputStream(bytes)), "it has returned null");
+            } catch (IOException | RuntimeException e) {
+                throw new IOException(codec.getClass().getName() + " cannot read what it has written: " + e, e);
+            }
+        }
+    }
 
     private final SnapshotCodec<S> codec;
     private final boolean hasOwnHash;
@@ -47,10 +68,7 @@ final class CustomFormat<S> implements HeapFormat<S> {
         var bytes = out.toByteArray();
         var checksum = new CRC32C();
         checksum.update(bytes);
-        return new BufferedImage(
-                bytes,
-                OptionalLong.of(counted(bytes.length)),
-                hasOwnHash ? Optional.empty() : hashOf(checksum.getValue()));
+        return new Written(codec, bytes, hasOwnHash ? Optional.empty() : hashOf(checksum.getValue()));
     }
 
     @Override
