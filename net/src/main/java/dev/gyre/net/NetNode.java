@@ -91,7 +91,8 @@ public final class NetNode<M, S> implements AutoCloseable {
      * @param factory creates the service, on the node's thread
      * @throws IllegalArgumentException if the settings, the options, the files that they name or {@code payloads} are
      *     unusable. This includes listening at an address that other machines can reach with neither
-     *     {@linkplain NetSettings#securedBy TLS} nor {@link NetSettings#insecure()}.
+     *     {@linkplain NetSettings#securedBy TLS} nor {@link NetSettings#insecure()}, and a variable such as
+     *     {@code GYRE_AUTH_TOKENS} that asks for a protection which the node would lack.
      * @throws IllegalStateException if Netty is older than 4.2.7, a port cannot be bound, the JVM's AOT cache was
      *     trained with other jars, or the factory throws; its exception is then the cause
      */
@@ -101,8 +102,11 @@ public final class NetNode<M, S> implements AutoCloseable {
         Consumer<String> warnings = warning -> log.warn("{}: {}", settings.nodeId(), warning);
         config.check().forEach(warnings);
         var parser = SettingsParser.ofEmbedded(config, warnings);
+        var allSettings = parser.applyTo(settings);
+        var allOptions = parser.applyTo(options);
+        config.refuseVariablesFor(SettingsParser.lackingSecurity(allSettings, allOptions));
         try {
-            return launch(parser.applyTo(settings), parser.applyTo(options), payloads, parser.configuring(factory));
+            return launch(allSettings, allOptions, payloads, parser.configuring(factory));
         } catch (IllegalStateException e) {
             if (config.kind() == Configuration.Kind.SERVER && e.getCause() instanceof InvalidSetting wrong) {
                 throw Help.exit(wrong); // as NetSettings.fromCommandLine does for the settings that it can check

@@ -7,8 +7,10 @@ import dev.gyre.core.config.Setting;
 import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.config.Values;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -171,6 +173,19 @@ final class SettingsParser {
                 (it, time) -> it.withIdleTimeout(Values.duration("the value", time)));
         base.raftSettings().forEach(values::offer);
         return options.result;
+    }
+
+    /** Returns the settings for security that have no value, each with the method that sets it. */
+    static Map<Setting, String> lackingSecurity(NetSettings settings, NetOptions options) {
+        var values = new EnumMap<Setting, Optional<?>>(Setting.class);
+        TLS.forEach(setting -> values.put(setting, settings.tls()));
+        values.put(Setting.TLS_CLIENT_CA, options.tlsClientCa());
+        values.put(Setting.AUTH_TOKENS, options.authTokens());
+        values.put(Setting.AUTH_CLIENTS, options.authClients());
+        values.values().removeIf(Optional::isPresent);
+        return values.keySet().stream()
+                .collect(Collectors.toMap(
+                        setting -> setting, setting -> setting.method().orElseThrow()));
     }
 
     /** Settings or options to which flags are applied one by one. */

@@ -2,11 +2,14 @@ package dev.gyre.net;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.Configuration;
 import dev.gyre.core.config.Setting;
 import dev.gyre.testsupport.CapturedLog;
+import dev.gyre.testsupport.ChildProcess;
+import dev.gyre.testsupport.Slow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -184,5 +187,36 @@ class EmbeddedFlagsTest {
 
         assertThat(config.get(Setting.DATA_DIR)).isEmpty();
         assertThat(config.check()).singleElement().asString().contains("GYRE_DATA_DIR");
+    }
+
+    /** Starts a node that has the tokens of its argument, if there is one. */
+    public static final class Application {
+        public static void main(String[] args) {
+            var options = args.length == 0 ? NetOptions.DEFAULT : NetOptions.DEFAULT.withAuthTokens(Path.of(args[0]));
+            try (var node = NetNode.<Msg, Void>start(PLAIN, options, Msg.class, context -> (event, network) -> {})) {
+                System.out.println("result: started at " + node.address());
+            } catch (IllegalArgumentException e) {
+                System.out.println("result: " + e.getMessage());
+            }
+        }
+    }
+
+    private String resultOf(Map<String, String> environment, String... arguments) throws Exception {
+        try (var child =
+                ChildProcess.java(Files.createTempFile(folder, "log", ""), environment, Application.class, arguments)) {
+            await().until(() -> child.log().contains("result: "));
+            return child.log();
+        }
+    }
+
+    @Slow
+    @ParameterizedTest
+    @CsvSource({"GYRE_AUTH_TOKENS", "GYRE_AUTH_TOKEN"})
+    void variableForSecurityIsRefusedUnlessTheProgramHasMadeTheSetting(String name) throws Exception {
+        var tokens = Files.writeString(folder.resolve("tokens"), "ann admin 0123456789abcdef0123456789abcdef\n");
+        var environment = Map.of(name, tokens.toString());
+
+        assertThat(resultOf(environment)).contains("result: " + name, "NetOptions.withAuthTokens");
+        assertThat(resultOf(environment, tokens.toString())).contains("result: started");
     }
 }

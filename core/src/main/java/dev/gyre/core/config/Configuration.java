@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -31,7 +32,7 @@ public final class Configuration {
         SERVER,
         /**
          * One of the nodes of an application. A malformed flag is refused only if it concerns security, and variables are
-         * only reported.
+         * not read.
          */
         EMBEDDED,
         /** A process that runs a local job. */
@@ -43,7 +44,11 @@ public final class Configuration {
 
     private final Kind kind;
     private final List<String> words;
+    private final Map<String, String> variables;
+
+    /** The variables that are read as settings. */
     private final Map<String, String> environment;
+
     private final Set<String> declared;
     private final Set<String> listed = new HashSet<>();
     private final Map<Setting, Given> settings = new EnumMap<>(Setting.class);
@@ -64,12 +69,13 @@ public final class Configuration {
         this.kind = kind;
         this.isEmbedded = kind == Kind.EMBEDDED;
         this.words = List.copyOf(words);
+        this.variables = variables;
         this.environment = isEmbedded ? Map.of() : variables;
         this.declared = declared;
         listed.addAll(OwnFlags.listed(words, environment));
         if (isEmbedded) {
             listed.addAll(declared); // no flag is reserved for the host
-            warnOfVariables(variables);
+            warnOfVariables();
         }
         isNetwork = switch (kind) {
             case NODE ->
@@ -139,7 +145,7 @@ public final class Configuration {
         settings.forEach(this::refuseSecret);
         var ignored = new IgnoredSettings(settings.keySet(), ownFlags(), isNetwork, isEmbedded);
         var all = new ArrayList<>(warnings);
-        all.addAll(ignored.checkVariables(environment.keySet()));
+        all.addAll(ignored.checkVariables(environment));
         if (kind == Kind.SERVER || kind == Kind.LOCAL_JOB) {
             settings.forEach((setting, given) -> {
                 // The network host validates its other settings more exactly.
@@ -156,6 +162,26 @@ public final class Configuration {
             all.addAll(ignored.check(serviceArguments, environment));
         }
         return all;
+    }
+
+    /**
+     * Refuses to let a server start without a protection that a variable asks for, whether or not this kind of program reads
+     * variables.
+     *
+     * @param lacking the settings for security that the server has no value for, each with the method that would set it
+     * @throws IllegalArgumentException if a variable names one of them, or almost does
+     */
+    public void refuseVariablesFor(Map<Setting, String> lacking) {
+        new TreeMap<>(variables)
+                .forEach((name, value) -> IgnoredSettings.meantBy(name)
+                        .filter(meant -> lacking.containsKey(meant) && !listed.contains(meant.flag()))
+                        .filter(meant -> IgnoredSettings.asksForSecurity(name, value, meant))
+                        .ifPresent(meant -> {
+                            throw new IllegalArgumentException(
+                                    name + " is set, but this server does not read it, and would"
+                                            + " start without " + meant.key() + ". Call " + lacking.get(meant)
+                                            + " in the program, or unset the variable");
+                        }));
     }
 
     /** Returns a factory that gives {@code values} to the service, and {@linkplain #finish finishes} the configuration. */
@@ -189,7 +215,7 @@ public final class Configuration {
         return own;
     }
 
-    private void warnOfVariables(Map<String, String> variables) {
+    private void warnOfVariables() {
         for (var setting : Setting.all()) {
             if (variables.containsKey(setting.variable())
                     && Given.in(words, setting).isEmpty()) {

@@ -6,10 +6,11 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -184,10 +185,32 @@ final class IgnoredSettings {
     }
 
     /**
-     * Returns warnings about misspelt variables. Few are refused, since other software sets such variables too: Kubernetes
-     * does for a service named gyre.
+     * Returns warnings about misspelt variables.
+     *
+     * @throws IllegalArgumentException for one that stands for a critical setting without a value
      */
-    List<String> checkVariables(Set<String> names) {
+    List<String> checkVariables(Map<String, String> variables) {
+        var misspelt = new ArrayList<String>();
+        new TreeMap<>(variables).forEach((name, value) -> {
+            var meant = meantBy(name).orElse(null);
+            if (meant == null || meant.variables().contains(name)) {
+                return;
+            }
+            if (!given.contains(meant)
+                    && (meant == Setting.CLUSTER_STATE || (isNetwork && asksForSecurity(name, value, meant)))) {
+                throw new IllegalArgumentException("unknown variable " + name + "; did you mean " + meant.variable()
+                        + "? If it is not meant for Gyre, rename it");
+            }
+            misspelt.add("the variable " + name + " is ignored; did you mean " + meant.variable() + "?");
+        });
+        return misspelt;
+    }
+
+    /** Returns the setting that a variable names or resembles. */
+    static Optional<Setting> meantBy(String variable) {
+        if (!variable.regionMatches(true, 0, PREFIX, 0, PREFIX.length())) {
+            return Optional.empty();
+        }
         var known = new LinkedHashMap<String, Setting>();
         Setting.all()
                 .forEach(setting ->
@@ -195,25 +218,24 @@ final class IgnoredSettings {
         Setting.all().stream()
                 .filter(setting -> setting.reader() == Reader.RAFT)
                 .forEach(setting -> known.put(setting.shortKey(), setting));
-        var misspelt = new ArrayList<String>();
-        for (var name : new TreeSet<>(names)) {
-            if (!name.regionMatches(true, 0, PREFIX, 0, PREFIX.length())) {
-                continue;
-            }
-            var meant = Spelling.nearest(name.substring(PREFIX.length()), known.keySet())
-                    .map(known::get)
-                    .orElse(null);
-            if (meant == null || meant.variables().contains(name)) {
-                continue;
-            }
-            // Ignoring this one could let the node found a second group.
-            if (meant == Setting.CLUSTER_STATE && !given.contains(meant)) {
-                throw new IllegalArgumentException(
-                        "unknown variable " + name + "; did you mean " + meant.variable() + "?");
-            }
-            misspelt.add("the variable " + name + " is ignored; did you mean " + meant.variable() + "?");
-        }
-        return misspelt;
+        var flag = "--"
+                + variable.substring(PREFIX.length()).toLowerCase(Locale.ROOT).replace('_', '-');
+        return Spelling.nearest(flag, known.keySet())
+                .map(known::get)
+                .or(() -> Setting.all().stream()
+                        .filter(setting -> setting.isForSecurity() && Spelling.includes(flag, setting.key()))
+                        .findFirst());
+    }
+
+    /**
+     * Returns whether a variable is strong evidence that its operator wants the setting for security that it resembles. The
+     * resemblance alone is not: Kubernetes sets {@code GYRE_TLS_PORT} for a service named gyre-tls.
+     */
+    static boolean asksForSecurity(String variable, String value, Setting meant) {
+        return meant.isForSecurity()
+                && !value.isBlank()
+                && (Spelling.isSlip(variable.substring(PREFIX.length()), meant.key())
+                        || meant.form().fits(Values.expandHome(ConfigFile.unquote(value))));
     }
 
     /** One network flag may be the service's own. A list of peers, or a node id with another flag, is not. */

@@ -1,6 +1,7 @@
 package dev.gyre.core.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -226,6 +227,51 @@ class NodeConfigTest {
 
         assertThat(NodeConfig.read(words(SERVER), environment).check())
                 .containsExactly("the variable GYRE_DATADIR is ignored; did you mean GYRE_DATA_DIR?");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "GYRE_AUTH_TOKEN, GYRE_AUTH_TOKENS",
+        "GYRE_AUTHTOKENS, GYRE_AUTH_TOKENS",
+        "gyre_auth_tokens, GYRE_AUTH_TOKENS",
+        "GYRE_AUTH_CLIENT, GYRE_AUTH_CLIENTS",
+        "GYRE_TLS_CRT, GYRE_TLS_CERT",
+        "GYRE_TLS_CLIENTCA, GYRE_TLS_CLIENT_CA"
+    })
+    void misspeltVariableForSecurityIsRefusedWhateverItsValue(String name, String meant) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() ->
+                        NodeConfig.read(words(SERVER), Map.of(name, "s3cret")).check())
+                .withMessageContainingAll(name, meant)
+                .withMessageNotContaining("s3cret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GYRE_AUTH", "GYRE_AUHT_TOKEN", "GYRE_AUTH_TOKENS_FILE", "GYRE_AUTH_TOKEN_FILE"})
+    void variableThatResemblesOneForSecurityIsRefusedIfItNamesAFile(String name) throws IOException {
+        var tokens = file("").toString();
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() ->
+                        NodeConfig.read(words(SERVER), Map.of(name, tokens)).check())
+                .withMessageContainingAll(name, "GYRE_AUTH_TOKENS");
+        assertThat(NodeConfig.read(words(SERVER), Map.of(name, "on")).check()).hasSize(1);
+        assertThat(NodeConfig.read(words(SERVER + " --auth-tokens " + tokens), Map.of(name, tokens))
+                        .check())
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GYRE", "GYRE_TLS", "GYRE_AUTH", "GYRE_AUTH_TOKENS"})
+    void variablesOfAKubernetesServiceAreNotRefused(String service) {
+        var environment = Map.of(
+                service + "_SERVICE_HOST", "10.0.0.1",
+                service + "_SERVICE_PORT", "7000",
+                service + "_PORT", "tcp://10.0.0.1:7000",
+                service + "_PORT_7000_TCP", "tcp://10.0.0.1:7000");
+
+        assertThatCode(() -> NodeConfig.read(words(SERVER), environment).check())
+                .doesNotThrowAnyException();
     }
 
     @Test

@@ -4,6 +4,8 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import dev.gyre.core.config.Configuration;
+import dev.gyre.core.config.Setting;
 import dev.gyre.core.page.OriginGuard;
 import dev.gyre.core.security.Authenticator;
 import dev.gyre.core.security.ServerTls;
@@ -15,6 +17,9 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +42,9 @@ import org.slf4j.LoggerFactory;
  * through a {@link JobClient}.
  *
  * <p>The server listens on the loopback address unless it is given another. By default it has neither encryption nor
- * authentication, so anybody who can reach it may control the job. {@link JobServerOptions} configures both.
+ * authentication, so anybody who can reach it may control the job. {@link JobServerOptions} configures both. The server
+ * does not read variables such as {@code GYRE_AUTH_TOKENS}. If one asks for a protection that the options lack, {@code start} throws an
+ * {@link IllegalArgumentException}.
  *
  * <p>This class is thread-safe. Closing the server leaves the job running.
  */
@@ -57,6 +64,7 @@ public final class JobServer implements AutoCloseable {
     private final AtomicBoolean isClosed = new AtomicBoolean();
 
     private JobServer(LocalJob running, InetSocketAddress address, JobServerOptions options) throws IOException {
+        Configuration.of(Configuration.Kind.EMBEDDED, List.of()).refuseVariablesFor(lackingSecurity(options));
         var tls = options.identity.map(identity -> ServerTls.forServer(
                 identity.certificate(), identity.key(), options.clients.map(ClientCertificates::authorities)));
         if (options.clients.isPresent() && tls.isEmpty()) {
@@ -87,6 +95,23 @@ public final class JobServer implements AutoCloseable {
         if (!bound.getAddress().isLoopbackAddress()) {
             warnIfExposed(running.job().name(), authenticator.isEnabled(), tls.isPresent());
         }
+    }
+
+    /** Returns the settings for security that have no value, each with the method that sets it. */
+    private static Map<Setting, String> lackingSecurity(JobServerOptions options) {
+        var lacking = new EnumMap<Setting, String>(Setting.class);
+        if (options.identity.isEmpty()) {
+            lacking.put(Setting.TLS_CERT, "JobServerOptions.withTls");
+            lacking.put(Setting.TLS_KEY, "JobServerOptions.withTls");
+        }
+        if (options.tokens.isEmpty()) {
+            lacking.put(Setting.AUTH_TOKENS, "JobServerOptions.withTokens");
+        }
+        if (options.clients.isEmpty()) {
+            lacking.put(Setting.TLS_CLIENT_CA, "JobServerOptions.withClientCertificates");
+            lacking.put(Setting.AUTH_CLIENTS, "JobServerOptions.withClientCertificates");
+        }
+        return lacking;
     }
 
     private static HttpsServer https(InetSocketAddress address, ServerTls tls, boolean wantsCertificates)
