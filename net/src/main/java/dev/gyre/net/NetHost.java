@@ -9,6 +9,7 @@ import dev.gyre.core.config.Configuration;
 import dev.gyre.core.config.InvalidSetting;
 import dev.gyre.core.host.NetworkHost;
 import dev.gyre.core.host.StdioHost;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.net.host.ShutdownSignals;
 import dev.gyre.net.training.TrainingRequests;
 import dev.gyre.net.training.TrainingRun;
@@ -22,7 +23,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Internal. The {@link NetworkHost} that {@link dev.gyre.core.host.Node#run Node.run} finds through
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class NetHost implements NetworkHost {
     private static final int EXIT_MISUSE = 2;
 
-    private static final Logger log = LoggerFactory.getLogger(NetHost.class);
+    private static final Logger log = SafeLogger.of(NetHost.class);
 
     /** Creates the host. Called by {@link java.util.ServiceLoader}. */
     public NetHost() {}

@@ -9,6 +9,7 @@ import dev.gyre.core.config.CommandLine;
 import dev.gyre.core.config.Configuration;
 import dev.gyre.core.config.Help;
 import dev.gyre.core.config.InvalidSetting;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.net.channel.NettyVersion;
 import dev.gyre.net.host.NodeRuntime;
 import dev.gyre.net.training.AotCache;
@@ -19,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node that runs inside an application and communicates over TCP. It executes one {@link Service}, connects to its
@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * @param <S> the type of the service's local signals, or {@code Void} if it has none
  */
 public final class NetNode<M, S> implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(NetNode.class);
+    private static final Logger log = SafeLogger.of(NetNode.class);
 
     private final NodeRuntime<M, S> runtime;
     private final Duration stopTimeout;

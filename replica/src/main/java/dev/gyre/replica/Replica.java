@@ -10,6 +10,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.host.LocalHost;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.net.NetNode;
 import dev.gyre.net.NetOptions;
 import dev.gyre.net.NetSettings;
@@ -36,7 +37,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One replica of a {@link Machine}, embedded in an application. Start one in each of three or five processes. Together
@@ -63,7 +63,7 @@ import org.slf4j.LoggerFactory;
  * @param <S> the class of the machine
  */
 public final class Replica<C, R, S extends Machine<C, R>> extends ReplicaClient<C, R> {
-    private static final Logger log = LoggerFactory.getLogger(Replica.class);
+    private static final Logger log = SafeLogger.of(Replica.class);
 
     /** How long {@link #close} waits for each task of the leader before it lets another process lead. */
     private static final Duration TASK_TIMEOUT = Duration.ofSeconds(5);

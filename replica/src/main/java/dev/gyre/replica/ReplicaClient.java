@@ -3,6 +3,7 @@ package dev.gyre.replica;
 import dev.gyre.admin.Cluster;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.net.NetClientOptions;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.client.ClientCore;
@@ -23,7 +24,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client of a replicated {@link Machine}. It finds the members that can serve, and retries through failovers without
@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
  * @param <R> the type of the replies and events
  */
 public sealed class ReplicaClient<C, R> implements AutoCloseable permits Replica {
-    private static final Logger log = LoggerFactory.getLogger(ReplicaClient.class);
+    private static final Logger log = SafeLogger.of(ReplicaClient.class);
 
     private final FutureBridge bridge;
     private final ClientCore<C, R> core;

@@ -10,9 +10,13 @@ import dev.gyre.core.health.Health;
 import dev.gyre.core.health.Severity;
 import dev.gyre.core.simulation.Simulation;
 import dev.gyre.replica.wire.Wire;
+import dev.gyre.testsupport.CapturedLog;
+import dev.gyre.testsupport.HostileText;
+import dev.gyre.testsupport.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -95,5 +99,40 @@ class FindingsTest {
             script.pause(Duration.ofMinutes(1));
             expectEverywhere(script);
         });
+    }
+
+    /** A machine that quotes a client in the key of a timer, and in the exception of that timer's command. */
+    static final class Parrot implements Machine<String, Boolean> {
+        boolean isArmed;
+
+        @Override
+        public Boolean apply(String text, Context<String, Boolean> context) {
+            if (isArmed) {
+                throw new IllegalStateException(text, new IllegalArgumentException(text));
+            }
+            isArmed = true;
+            context.schedule(text.substring(0, 20), Duration.ofMillis(100), text);
+            return true;
+        }
+    }
+
+    @Test
+    void textOfAClientIsEscapedAndBoundedInProblemsAndTheLog() {
+        var spec = ReplicaSpec.of(Parrot.class, Parrot::new).withRollback(true);
+        var text = HostileText.of(new Random(Seeds.fixed()), 100_000);
+        var problems = new ArrayList<Problem>();
+
+        var log = CapturedLog.during(() -> run(spec, 0, script -> {
+            var client = script.client(spec);
+            script.expect(() -> client.submit(text), true);
+            script.pause(A_WHILE);
+            script.then(() -> nodes.forEach(node -> problems.addAll(node.main.findings())));
+        }));
+
+        assertThat(problems).anyMatch(problem -> problem.text().contains(HostileText.FORGED));
+        assertThat(problems.stream().allMatch(it -> it.text().length() <= 4_000 && HostileText.isHarmless(it.text())))
+                .isTrue();
+        assertThat(log.text().length()).isBetween(1, 100_000);
+        assertThat(HostileText.isHarmless(log.text())).isTrue();
     }
 }

@@ -5,6 +5,7 @@ import dev.gyre.core.config.Setting;
 import dev.gyre.core.config.SettingValues;
 import dev.gyre.core.health.TrainingFailure;
 import dev.gyre.core.host.NetworkHost;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.api.OperatorFailure;
@@ -24,7 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 
 /** A job together with the settings with which one node of a cluster runs it. */
 final class ClusterLaunch {
@@ -49,7 +49,7 @@ final class ClusterLaunch {
 
     /** Returns the launch of a job in a node that has these arguments, and its own storage. */
     static ClusterLaunch embedded(Job job, JobSettings settings, List<String> arguments) {
-        settings.fields.dataDir.ifPresent(folder -> LoggerFactory.getLogger(ClusterJob.class)
+        settings.fields.dataDir.ifPresent(folder -> SafeLogger.of(ClusterJob.class)
                 .warn(
                         "job \"{}\" is embedded, so it uses the storage of its node and not {}: give the folder to the node",
                         job.name(),

@@ -2,6 +2,7 @@ package dev.gyre.stream;
 
 import dev.gyre.core.Internal;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.FailedRecord;
 import dev.gyre.stream.api.PermanentFailure;
@@ -28,7 +29,6 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Consumer;
-import org.slf4j.LoggerFactory;
 
 /**
  * A dataflow program: a graph that leads from sources through operators to sinks. A job only describes the computation.
@@ -189,7 +189,7 @@ public final class Job {
     /** Logs a warning if the state is on disk, but the snapshots are not. */
     void warnOfSnapshotsInMemory(Optional<Path> folderOfSettings) {
         if (plan.disk().isPresent() && snapshotLocation.isEmpty() && folderOfSettings.isEmpty()) {
-            LoggerFactory.getLogger(Job.class)
+            SafeLogger.of(Job.class)
                     .warn(
                             "job \"{}\" keeps its state on disk, but its snapshots in memory, where the state then has to"
                                     + " fit: name a folder or a bucket with JobSettings.withSnapshots or --job-snapshots",

@@ -12,6 +12,7 @@ import dev.gyre.core.config.UnreadSettings;
 import dev.gyre.core.host.LocalHost;
 import dev.gyre.core.host.LocalSender;
 import dev.gyre.core.host.LocalSettings;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.core.Timing;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.api.PermanentFailure;
@@ -63,7 +64,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * A running {@link Job} whose workers are threads of this JVM. It is the counterpart of Flink's mini cluster and job
@@ -269,7 +269,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
         job.warnOfSnapshotsInMemory(settings.snapshots);
         if (settings.data.isEmpty()
                 && job.snapshotLocation().flatMap(SnapshotLocation::folder).isPresent()) {
-            LoggerFactory.getLogger(LocalJob.class)
+            SafeLogger.of(LocalJob.class)
                     .warn(
                             "job \"{}\" keeps its snapshots in a folder, but its next start will not resume from them: the"
                                     + " record of the last snapshot is in memory. Add durableIn to the settings",
@@ -548,7 +548,7 @@ public final class LocalJob implements JobHandle, AutoCloseable {
                 } catch (Exception e) {
                     var name = stage.root().name();
                     if (resumes && e instanceof TransientFailure) {
-                        LoggerFactory.getLogger(LocalJob.class)
+                        SafeLogger.of(LocalJob.class)
                                 .warn(
                                         "job \"{}\" resumes although \"{}\" cannot be read yet: {}",
                                         job.name(),

@@ -4,6 +4,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.Given.Source;
 import dev.gyre.core.config.Setting.Reader;
 import dev.gyre.core.config.Setting.Scope;
+import dev.gyre.core.log.LogText;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,6 +42,9 @@ public final class Configuration {
 
     /** Matches several words, one long word, or a long run of Base64. */
     private static final Pattern CONTENT = Pattern.compile("\\s|^[\\w+=-]{16,}$|[A-Za-z0-9+/]{64}");
+
+    /** Enough to recognize a key. The line of a file that is not a configuration may be much longer. */
+    private static final int SHOWN_KEY_CHARS = 60;
 
     private final Kind kind;
     private final List<String> words;
@@ -205,7 +209,7 @@ public final class Configuration {
         new UnreadSettings(serviceArguments, listed, values, host).warnings().forEach(UnreadSettings::log);
         if (isPrinted) {
             System.err.println(
-                    "The settings of " + Values.printable(name) + ":\n" + String.join("\n", values.describe()));
+                    "The settings of " + LogText.escape(name) + ":\n" + String.join("\n", values.describe()));
         }
     }
 
@@ -321,7 +325,8 @@ public final class Configuration {
         var keys = Setting.all().stream().map(Setting::key).toList();
         for (var entry : entries) {
             if (!keys.contains(entry.key())) {
-                throw new IllegalArgumentException(entry.where() + ": unknown setting \"" + printable(entry.key())
+                throw new IllegalArgumentException(entry.where() + ": unknown setting \""
+                        + LogText.abridge(entry.key(), SHOWN_KEY_CHARS)
                         + "\"; "
                         + Spelling.nearest(entry.key().replaceFirst("^GYRE_", ""), keys)
                                 .or(() -> Optional.of("job-" + entry.key()).filter(keys::contains))
@@ -338,10 +343,6 @@ public final class Configuration {
                 warnings.add(before.origin() + " is ignored, because " + entry.where() + " sets it again");
             }
         }
-    }
-
-    private static String printable(String key) {
-        return Values.printable(key.substring(0, Math.min(key.length(), 60)));
     }
 
     private void readEnvironment() {

@@ -1,5 +1,6 @@
 package dev.gyre.core.config;
 
+import dev.gyre.core.log.LogText;
 import java.io.File;
 
 /** The form of a setting's value. */
@@ -53,7 +54,7 @@ public enum Form {
      */
     public void check(String origin, String text) {
         if (!fits(text)) {
-            throw new InvalidSetting(origin + " must be " + description + ", not \"" + Values.printable(text) + "\"");
+            throw new InvalidSetting(origin + " must be " + description + ", not \"" + LogText.escape(text) + "\"");
         }
     }
 }

@@ -1,6 +1,7 @@
 package dev.gyre.core.config;
 
 import dev.gyre.core.config.Given.Source;
+import dev.gyre.core.log.LogText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -160,7 +161,7 @@ public final class SettingValues {
     synchronized List<String> describe() {
         var lines = new ArrayList<String>();
         effective.forEach((setting, values) ->
-                values.forEach((each, subject) -> lines.add(Values.printable("  %-21s = %-32s # %s%s"
+                values.forEach((each, subject) -> lines.add(LogText.escape("  %-21s = %-32s # %s%s"
                         .formatted(
                                 setting.key(),
                                 each.value(),

@@ -3,6 +3,7 @@ package dev.gyre.core.config;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.Given.Source;
 import dev.gyre.core.config.Setting.Reader;
+import dev.gyre.core.log.SafeLogger;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -11,14 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The check for settings that nothing has read. It runs when the service has been created, because only then is it known
  * whether the node has Raft, a replica or a job.
  */
 public final class UnreadSettings {
-    private static final Logger log = LoggerFactory.getLogger(UnreadSettings.class);
+    private static final Logger log = SafeLogger.of(UnreadSettings.class);
 
     /** The way in which the host's own settings are read. */
     enum Host {

@@ -90,9 +90,4 @@ public final class Values {
             default -> value.toString();
         };
     }
-
-    /** Replaces the control characters in text that is to be printed. */
-    static String printable(String text) {
-        return text.replaceAll("\\p{C}", "?");
-    }
 }

@@ -1,6 +1,7 @@
 package dev.gyre.core.health;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.LogText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,6 +14,12 @@ import java.util.List;
 public record Finding(String component, Severity severity, Problem problem) {
     /** The number of components that a summary names. */
     private static final int MAX_NAMED = 3;
+
+    /** Makes the texts safe to show. A component may be named by a client, as a group is. */
+    public Finding {
+        component = LogText.line(component);
+        problem = LogText.problem(problem);
+    }
 
     /** Returns the {@linkplain #qualified qualified} problems, with a single one for a code that many components share. */
     public static List<Problem> summarize(List<Finding> findings) {

@@ -3,19 +3,19 @@ package dev.gyre.core.host;
 import dev.gyre.core.codec.LineDecoder;
 import dev.gyre.core.codec.LineMessage;
 import dev.gyre.core.codec.MalformedLine;
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The task of the reader thread. It decodes input lines and passes them to the {@link StdioInbox} in batches until the
  * input ends.
  */
 final class InputReaderThread implements Runnable, LineReader.Sink {
-    private static final Logger log = LoggerFactory.getLogger(InputReaderThread.class);
+    private static final Logger log = SafeLogger.of(InputReaderThread.class);
 
     private final LineReader reader;
     private final LineDecoder decoder;

@@ -8,6 +8,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.host.realtime.InboxMemory;
 import dev.gyre.core.host.realtime.PayloadWeight;
+import dev.gyre.core.log.SafeLogger;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client through which application and test threads call the nodes of a {@link LocalHost}.
@@ -43,7 +43,7 @@ public final class LocalClient<M> implements AutoCloseable {
     /** Leaves room for two replies to every pending call. */
     static final int INBOX_MESSAGES = 2 * MAX_CALLS;
 
-    private static final Logger log = LoggerFactory.getLogger(LocalClient.class);
+    private static final Logger log = SafeLogger.of(LocalClient.class);
 
     private final PayloadTypes<M> types;
     private final LocalNode<M, Void> node;

@@ -7,6 +7,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.config.UnreadSettings;
+import dev.gyre.core.log.SafeLogger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A host that runs several nodes inside the current JVM, each on its own thread and in real time. Use it to embed nodes
@@ -64,7 +64,7 @@ public final class LocalHost implements AutoCloseable {
     /** The number of failures retained for {@link #failures} and {@link #awaitFailure}. */
     private static final int MAX_FAILURES = 1000;
 
-    private static final Logger log = LoggerFactory.getLogger(LocalHost.class);
+    private static final Logger log = SafeLogger.of(LocalHost.class);
 
     private final List<String> nodeIds;
     private final LocalSettings settings;

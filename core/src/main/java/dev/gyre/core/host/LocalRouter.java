@@ -7,20 +7,20 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.ErrorBody;
 import dev.gyre.core.codec.LocalMessage;
 import dev.gyre.core.host.realtime.Inbox;
+import dev.gyre.core.log.SafeLogger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Routes messages to the inboxes of a {@link LocalHost}, and keeps the state that outlives a restart of a node.
  * Thread-safe.
  */
 final class LocalRouter {
-    private static final Logger log = LoggerFactory.getLogger(LocalRouter.class);
+    private static final Logger log = SafeLogger.of(LocalRouter.class);
 
     private final Map<String, Inbox<LocalMessage>> inboxes = new ConcurrentHashMap<>();
     private final Map<String, Slot> slots = new ConcurrentHashMap<>();

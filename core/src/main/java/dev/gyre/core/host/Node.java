@@ -3,6 +3,7 @@ package dev.gyre.core.host;
 import dev.gyre.core.Service;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.Help;
+import dev.gyre.core.log.SafeLogger;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -14,7 +15,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The entry point for running a node as a process.
@@ -40,7 +40,7 @@ public final class Node {
     /** Longer than a graceful shutdown should take, and shorter than most process supervisors wait before they kill. */
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(8);
 
-    private static final Logger log = LoggerFactory.getLogger(Node.class);
+    private static final Logger log = SafeLogger.of(Node.class);
 
     private Node() {}
 

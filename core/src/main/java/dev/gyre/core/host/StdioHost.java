@@ -6,6 +6,7 @@ import dev.gyre.core.StorageException;
 import dev.gyre.core.codec.LineDecoder;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.config.UnreadSettings;
+import dev.gyre.core.log.SafeLogger;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A host that runs one node on a pair of streams, with one JSON message per line as in the Maelstrom protocol.
@@ -56,7 +56,7 @@ public final class StdioHost<M, S> {
     /** The maximum length of an input line, 8 MiB. A longer line is logged and skipped. */
     public static final int MAX_LINE_BYTES = 8 << 20;
 
-    private static final Logger log = LoggerFactory.getLogger(StdioHost.class);
+    private static final Logger log = SafeLogger.of(StdioHost.class);
 
     private final NodeLaunchSpec<M, S> program;
     private Optional<Path> data = Optional.empty();

@@ -10,6 +10,7 @@ import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.host.realtime.RealTimeNode;
 import dev.gyre.core.host.realtime.StorageOpener;
+import dev.gyre.core.log.SafeLogger;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Performs the {@code init} handshake on a pair of streams, and then runs a {@link RealTimeNode}. Used on the node's
@@ -34,7 +34,7 @@ final class StdioNode<M, S> {
     /** The limit on the total size of those messages. */
     private static final long MAX_EARLY_BYTES = StdioInbox.MAX_BYTES;
 
-    private static final Logger log = LoggerFactory.getLogger(StdioNode.class);
+    private static final Logger log = SafeLogger.of(StdioNode.class);
     private static final PayloadTypes<InitHandshakeMessage> HANDSHAKE = PayloadTypes.of(InitHandshakeMessage.class);
 
     private final NodeLaunchSpec<M, S> program;

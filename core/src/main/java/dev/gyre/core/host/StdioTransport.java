@@ -9,6 +9,7 @@ import dev.gyre.core.codec.LineWriteBuffer;
 import dev.gyre.core.codec.MessageTooLarge;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.host.realtime.Transport;
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes decoded lines from the {@link StdioInbox}, and buffers and writes the output stream. Used on the node's thread
@@ -30,7 +30,7 @@ final class StdioTransport implements Transport {
     /** The maximum delay of output while more input is waiting, so that a busy node does not appear dead. */
     private static final long FLUSH_NANOS = 1_000_000;
 
-    private static final Logger log = LoggerFactory.getLogger(StdioTransport.class);
+    private static final Logger log = SafeLogger.of(StdioTransport.class);
 
     private final OutputStream out;
     private final StdioInbox inbox;

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A test cluster whose nodes exchange JSON lines over in-memory streams. Use it to check the wire format of a service
@@ -42,7 +42,7 @@ public final class StreamCluster implements AutoCloseable {
 
     private static final String CLIENT = "c1";
 
-    private static final Logger log = LoggerFactory.getLogger(StreamCluster.class);
+    private static final Logger log = SafeLogger.of(StreamCluster.class);
 
     private final Map<String, LinePipe> inputs = new LinkedHashMap<>();
     private final Map<String, CompletableFuture<Integer>> ends = new LinkedHashMap<>();

@@ -26,6 +26,7 @@ import dev.gyre.core.codec.Json;
 import dev.gyre.core.codec.KotlinClasses;
 import dev.gyre.core.codec.PayloadType;
 import dev.gyre.core.codec.SealedTypes;
+import dev.gyre.core.log.LogText;
 import java.io.IOException;
 import java.util.AbstractMap;
 import java.util.ArrayList;
@@ -415,7 +416,7 @@ final class ShapeReader {
     private JsonMappingException unknown(String what, String name) {
         return JsonMappingException.from(
                 in,
-                "the snapshot names " + what + " \"" + name.replaceAll("\\p{Cntrl}", "?")
+                "the snapshot names " + what + " \"" + LogText.of(name)
                         + "\", which this program does not have. If it was renamed or moved, restore its old name");
     }
 }

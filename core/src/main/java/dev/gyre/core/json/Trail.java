@@ -1,6 +1,7 @@
 package dev.gyre.core.json;
 
 import dev.gyre.core.codec.DeepStack;
+import dev.gyre.core.log.LogText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -66,15 +67,7 @@ final class Trail {
 
     /** Returns a short form of a user's text that is safe to log. */
     static String abridge(String text) {
-        var shown = new StringBuilder();
-        text.codePoints().limit(SHOWN_CHARS).forEach(c -> {
-            if (Character.isISOControl(c) || Character.getType(c) == Character.SURROGATE) {
-                shown.append("\\u%04x".formatted(c));
-            } else {
-                shown.appendCodePoint(c);
-            }
-        });
-        return text.codePointCount(0, text.length()) > SHOWN_CHARS ? shown + "..." : shown.toString();
+        return LogText.abridge(text, SHOWN_CHARS);
     }
 
     /** Returns the path as in Java, such as {@code state.queues["mail"][3].priority}. */

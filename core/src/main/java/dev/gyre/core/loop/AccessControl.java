@@ -9,6 +9,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.LineMessage;
 import dev.gyre.core.codec.LocalMessage;
+import dev.gyre.core.log.LogText;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

@@ -20,6 +20,8 @@ import dev.gyre.core.codec.IncomingMessage;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.config.ServiceArguments;
+import dev.gyre.core.log.LogText;
+import dev.gyre.core.log.SafeLogger;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,7 +32,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The event loop of one node, on any host. It routes each message to the service that handles its type, fires timers
@@ -58,7 +59,7 @@ public final class NodeLoop {
     /** Each background task retains its request. A node with this many unfinished tasks is overloaded. */
     static final int MAX_WORKS = 1 << 14;
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeLoop.class);
+    private static final Logger LOG = SafeLogger.of(NodeLoop.class);
 
     final HostPort port;
     final LoopObserver observer;

@@ -1,5 +1,6 @@
 package dev.gyre.core.loop;
 
+import dev.gyre.core.log.LogText;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;

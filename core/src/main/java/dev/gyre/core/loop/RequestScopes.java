@@ -7,6 +7,7 @@ import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.log.LogText;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package dev.gyre.core.loop;
 
 import dev.gyre.core.Message;
 import dev.gyre.core.RpcError;
-import java.util.Arrays;
+import dev.gyre.core.log.LogText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.StringJoiner;
@@ -18,9 +18,6 @@ import org.slf4j.Logger;
 final class ServiceExceptionLog {
     /** Bounds the memory for counts. The oldest kind is forgotten, and logged in full if it occurs again. */
     private static final int MAX_KINDS = 100;
-
-    /** Bounds how many levels of causes and suppressed exceptions are logged; they may form a cycle. */
-    private static final int MAX_DEPTH = 8;
 
     private final Logger log;
     private final String nodeId;
@@ -59,7 +56,7 @@ final class ServiceExceptionLog {
         }
         var what = request == null ? message : message + " " + origin(request);
         if (count == 1) {
-            log.error("{} failed on {}", nodeId, what, isSafe(failure, 0) ? failure : new Escaped(failure, 0));
+            log.error("{} failed on {}", nodeId, what, LogText.trace(failure, LogText::of));
         } else {
             log.error("{} failed on {}: {}; {} times so far", nodeId, what, text(failure), count);
         }
@@ -114,29 +111,5 @@ final class ServiceExceptionLog {
     /** Returns the class and the beginning of the message of an exception, on one line. */
     static String text(Throwable failure) {
         return LogText.of(failure.toString());
-    }
-
-    private static boolean isSafe(Throwable failure, int depth) {
-        var cause = failure.getCause();
-        return depth < MAX_DEPTH
-                && text(failure).equals(failure.toString())
-                && (cause == null || isSafe(cause, depth + 1))
-                && Arrays.stream(failure.getSuppressed()).allMatch(each -> isSafe(each, depth + 1));
-    }
-
-    /** A copy of an exception and its causes whose texts are safe to log. */
-    private static final class Escaped extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        Escaped(Throwable original, int depth) {
-            super(
-                    text(original),
-                    original.getCause() == null || depth == MAX_DEPTH
-                            ? null
-                            : new Escaped(original.getCause(), depth + 1),
-                    false,
-                    true);
-            setStackTrace(original.getStackTrace());
-        }
     }
 }

@@ -2,6 +2,7 @@ package dev.gyre.core.security;
 
 import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A value that is loaded from files, and loaded again when one of them has changed. If the new content is unusable, the
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Reloading<T> {
     private static final long RETRY_NANOS = 1_000_000_000L;
-    private static final Logger log = LoggerFactory.getLogger(Reloading.class);
+    private static final Logger log = SafeLogger.of(Reloading.class);
 
     private final List<Path> files;
     private final Supplier<T> loader;

@@ -214,14 +214,14 @@ class BinaryCodecTest {
     record Cells(List<Cell> all) {}
 
     @Test
-    void snapshotWithoutCodeOfTheApplicationIsNotReadBack() throws Exception {
+    void snapshotWithoutCodeOfTheApplicationIsReadBackOnce() throws Exception {
         var codec = StateCodec.of(Cells.class, new Cells(new ArrayList<>()));
         var cells = new Cells(Stream.generate(Cell::new).limit(100).toList());
         Cell.CREATED.remove();
 
         var snapshot = Route.BINARY.encode(codec, cells);
 
-        assertThat(Cell.CREATED.get()).hasValue(1);
+        assertThat(Cell.CREATED.get()).hasValue(101); // and one to try the constructor
         assertThat(codec.decode(snapshot).all()).hasSize(100);
     }
 

@@ -33,7 +33,7 @@ class StateImageTest {
 
         list.set(1, 3L);
         assertThat(before.difference(StateImage.of(state)))
-                .contains("state.lists[\"a\\u000a\"][1] is Long 2 in one and Long 3 in the other");
+                .contains("state.lists[\"a\\n\"][1] is Long 2 in one and Long 3 in the other");
         assertThat(StateImage.digestOf(state)).isNotEqualTo(before.digest());
 
         list.set(1, 2L);

@@ -1,16 +1,16 @@
 package dev.gyre.net.channel;
 
+import dev.gyre.core.log.SafeLogger;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import javax.net.ssl.SSLException;
-import org.slf4j.LoggerFactory;
 
 /**
  * The warnings about the connections that a node has accepted. Remote parties can cause them, so they are escaped and
  * rate-limited. Thread-safe.
  */
 public final class ConnectionLog {
-    private final RateLimitedLog log = new RateLimitedLog(LoggerFactory.getLogger(ConnectionLog.class));
+    private final RateLimitedLog log = new RateLimitedLog(SafeLogger.of(ConnectionLog.class));
     private final String nodeId;
 
     public ConnectionLog(String nodeId) {

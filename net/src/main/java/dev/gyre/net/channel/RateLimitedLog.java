@@ -1,6 +1,6 @@
 package dev.gyre.net.channel;
 
-import dev.gyre.core.loop.LogText;
+import dev.gyre.core.log.LogText;
 import org.slf4j.Logger;
 
 /**

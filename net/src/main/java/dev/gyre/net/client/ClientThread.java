@@ -1,5 +1,6 @@
 package dev.gyre.net.client;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.net.channel.HostResolver;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -12,11 +13,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The event loop of one or more clients, with their resolver. It stops when its last client has released it. Thread-safe. */
 public final class ClientThread {
-    private static final Logger log = LoggerFactory.getLogger(ClientThread.class);
+    private static final Logger log = SafeLogger.of(ClientThread.class);
     private static final long SHUTDOWN_SECONDS = 1;
 
     /** One thread keeps a cluster busy, and the application needs most processors for itself. */

@@ -8,6 +8,7 @@ import dev.gyre.core.health.Part;
 import dev.gyre.core.health.Severity;
 import dev.gyre.core.health.Watch;
 import dev.gyre.core.host.DirectoryStorage;
+import dev.gyre.core.log.SafeLogger;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
@@ -25,7 +26,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The network host's share of a node's {@link Health}. On a thread of its own, it checks that the node's files are still
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * health as meters. Thread-safe.
  */
 final class HealthMonitor implements MeterBinder, AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(HealthMonitor.class);
+    private static final Logger log = SafeLogger.of(HealthMonitor.class);
 
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 

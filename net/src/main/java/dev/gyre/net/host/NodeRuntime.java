@@ -14,6 +14,7 @@ import dev.gyre.core.host.DirectoryStorage;
 import dev.gyre.core.host.realtime.ExternalSignals;
 import dev.gyre.core.host.realtime.Inbox;
 import dev.gyre.core.host.realtime.RealTimeNode;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetOptions;
 import dev.gyre.net.NetSettings;
@@ -34,7 +35,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A running node: its thread, which executes the service and serves the connections to peers, and its life cycle from
@@ -51,7 +51,7 @@ public final class NodeRuntime<M, S> {
      */
     private static final Duration SPIN = Duration.ofNanos(10_000);
 
-    private static final Logger log = LoggerFactory.getLogger(NodeRuntime.class);
+    private static final Logger log = SafeLogger.of(NodeRuntime.class);
 
     private final NetSettings settings;
     private final PayloadTypes<M> types;

@@ -1,10 +1,10 @@
 package dev.gyre.net.host;
 
+import dev.gyre.core.log.SafeLogger;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles SIGTERM and SIGINT, so that a node can shut down gracefully and then exit with code 0. With a shutdown hook
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * <p>{@code sun.misc.Signal} is used by reflection, because the compiler's warning about it cannot be suppressed.
  */
 public final class ShutdownSignals {
-    private static final Logger log = LoggerFactory.getLogger(ShutdownSignals.class);
+    private static final Logger log = SafeLogger.of(ShutdownSignals.class);
 
     private ShutdownSignals() {}
 

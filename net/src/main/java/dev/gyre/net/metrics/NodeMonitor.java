@@ -5,6 +5,7 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.health.Health;
 import dev.gyre.core.health.HealthSource;
 import dev.gyre.core.health.Part;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.net.channel.RateLimitedLog;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -25,7 +26,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.DoubleConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.slf4j.LoggerFactory;
 
 /**
  * The meters and the health that a node's service reports. The values are kept here and registries only read them,
@@ -67,7 +67,7 @@ public final class NodeMonitor implements HealthSource, MeterBinder {
     private final Map<Id, List<Runnable>> removals = new HashMap<>();
 
     private final Health health;
-    private final RateLimitedLog warnings = new RateLimitedLog(LoggerFactory.getLogger(NodeMonitor.class));
+    private final RateLimitedLog warnings = new RateLimitedLog(SafeLogger.of(NodeMonitor.class));
 
     public NodeMonitor(String node, Health health) {
         this.node = node;

@@ -1,5 +1,6 @@
 package dev.gyre.net.peer;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.core.loop.Arrivals;
 import dev.gyre.net.channel.Channels;
 import dev.gyre.net.channel.ConnectionLog;
@@ -14,7 +15,6 @@ import io.netty.handler.timeout.IdleState;
 import io.netty.handler.timeout.IdleStateEvent;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The receiving end of a connection that a peer has opened. It delivers no messages until {@link #open} is called. */
 final class InboundPeerHandler extends SimpleChannelInboundHandler<ByteBuf> {
@@ -24,7 +24,7 @@ final class InboundPeerHandler extends SimpleChannelInboundHandler<ByteBuf> {
     /** A node waits for the answer to its hello before it sends frames, so little can legitimately come earlier. */
     private static final int MAX_EARLY_BYTES = 1 << 20;
 
-    private static final Logger log = LoggerFactory.getLogger(InboundPeerHandler.class);
+    private static final Logger log = SafeLogger.of(InboundPeerHandler.class);
 
     private final String nodeId;
     private final NodeInbox inbox;

@@ -1,5 +1,6 @@
 package dev.gyre.net.peer;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetStatus;
 import dev.gyre.net.channel.Channels;
@@ -16,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The connection that this node opens to one peer, and the queue of messages for it. The node sends on this connection
@@ -38,7 +38,7 @@ public final class PeerLink extends FrameQueue {
      */
     private static final long AWAIT_PEER_MAX_BYTES = 256 << 10;
 
-    private static final Logger log = LoggerFactory.getLogger(PeerLink.class);
+    private static final Logger log = SafeLogger.of(PeerLink.class);
 
     private enum State {
         /** No address is known, but the peer may be about to connect to this node. Messages are kept. */

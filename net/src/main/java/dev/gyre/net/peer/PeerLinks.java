@@ -1,6 +1,7 @@
 package dev.gyre.net.peer;
 
 import dev.gyre.core.PeerDirectory;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.net.Address;
 import dev.gyre.net.NetOptions;
 import dev.gyre.net.NetSettings;
@@ -32,7 +33,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The connections between this node and its peers. For the node's thread, unless a method says otherwise.
@@ -62,7 +62,7 @@ public final class PeerLinks implements PeerDirectory {
 
     private static final long RECHECK_MILLIS = 20;
 
-    private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
+    private static final Logger log = SafeLogger.of(PeerLinks.class);
 
     /** An observer of the peers that the status lists. It is called on any thread, but never concurrently. */
     public interface Watcher {

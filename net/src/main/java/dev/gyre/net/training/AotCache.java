@@ -2,6 +2,7 @@ package dev.gyre.net.training;
 
 import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The check that the JVM's AOT cache belongs to the jars of this process. JDK 25 does not notice that a jar has changed,
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * changes those, so they yield a warning.
  */
 public final class AotCache {
-    private static final Logger log = LoggerFactory.getLogger(AotCache.class);
+    private static final Logger log = SafeLogger.of(AotCache.class);
     private static final int BUFFER_BYTES = 64 << 10;
 
     private static boolean isChecked;

@@ -1,5 +1,6 @@
 package dev.gyre.net.training;
 
+import dev.gyre.core.log.SafeLogger;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -14,11 +15,10 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.ZipException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The jars whose classes an AOT cache can hold: those of the module path, the class path, and their manifests. */
 final class ProgramJars {
-    private static final Logger log = LoggerFactory.getLogger(ProgramJars.class);
+    private static final Logger log = SafeLogger.of(ProgramJars.class);
 
     private ProgramJars() {}
 

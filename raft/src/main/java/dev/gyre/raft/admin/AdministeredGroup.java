@@ -7,6 +7,8 @@ import dev.gyre.core.Principal;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.LogText;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
@@ -25,11 +27,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The administration of one group at one node. */
 public final class AdministeredGroup {
-    private static final Logger log = LoggerFactory.getLogger(AdministeredGroup.class);
+    private static final Logger log = SafeLogger.of(AdministeredGroup.class);
 
     private final NodeContext<Admin, Runnable> node;
     private final Peers peers;
@@ -128,7 +129,7 @@ public final class AdministeredGroup {
         further.forEach(
                 (name, group) -> byGroup.put(name, group.findingsWithoutHost().toList()));
         findings.addAll(GroupProblems.merge(byGroup));
-        return List.copyOf(findings);
+        return LogText.problems(findings);
     }
 
     private Stream<Problem> findingsWithoutHost() {

@@ -9,6 +9,7 @@ import dev.gyre.core.Principal;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.core.Timing;
@@ -17,14 +18,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves the {@link Maintenance} protocol. */
 final class MaintenanceService implements Service<Maintenance, Void> {
     /** Twice the number of election timeouts after which a drain gives up, so that its refusal arrives in time. */
     private static final int FORWARD_ELECTION_TIMEOUTS = 20;
 
-    private static final Logger log = LoggerFactory.getLogger(MaintenanceService.class);
+    private static final Logger log = SafeLogger.of(MaintenanceService.class);
 
     private final NodeContext<Maintenance, Void> node;
     private final RaftService<?> raft;

@@ -4,6 +4,7 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.health.Watch;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.shared.EventLoop;
@@ -15,7 +16,6 @@ import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The exchange of snapshots between the state machine and the log's storage.
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * @param <E> the type of the replicated values
  */
 public final class Snapshotter<E> {
-    private static final Logger log = LoggerFactory.getLogger(Snapshotter.class);
+    private static final Logger log = SafeLogger.of(Snapshotter.class);
 
     /** A service that first copies a large state may get a few more requests before it answers. */
     private static final int REQUESTS_BEFORE_WARNING = 4;

@@ -2,10 +2,10 @@ package dev.gyre.raft.apply;
 
 import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Snapshot;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state that a state machine found in its own files when the node started, and the checks that it fits the log.
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * @param groupNumber the number of the group that committed that entry, or 0 if it is unknown
  */
 public record StoredState(String label, boolean isSelfPersisted, long index, long groupNumber) {
-    private static final Logger log = LoggerFactory.getLogger(StoredState.class);
+    private static final Logger log = SafeLogger.of(StoredState.class);
 
     /** Returns the state of a machine that starts empty. */
     static StoredState none(String label) {

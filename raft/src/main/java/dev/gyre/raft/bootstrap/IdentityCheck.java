@@ -2,6 +2,7 @@ package dev.gyre.raft.bootstrap;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.HardState;
@@ -23,7 +24,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The check that distinguishes a group from other groups of the same name, and keeps their messages away from the core.
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * before 0.4.0.
  */
 final class IdentityCheck {
-    private static final Logger log = LoggerFactory.getLogger(IdentityCheck.class);
+    private static final Logger log = SafeLogger.of(IdentityCheck.class);
 
     /** Numbers below this bound are exact in any JSON library. */
     private static final long NUMBER_BOUND = 1L << 53;

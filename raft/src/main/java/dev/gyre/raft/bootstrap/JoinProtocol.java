@@ -2,6 +2,7 @@ package dev.gyre.raft.bootstrap;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Timer;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.HardState;
 import dev.gyre.raft.core.Membership;
@@ -31,7 +32,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The protocol by which a node without a log enters a group that uses {@link RaftOptions#admitting}.
@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
  * @param <E> the type of the replicated values
  */
 public final class JoinProtocol<E> {
-    private static final Logger log = LoggerFactory.getLogger(JoinProtocol.class);
+    private static final Logger log = SafeLogger.of(JoinProtocol.class);
 
     /** Nodes are not started at the same moment, so founders wait this many election timeouts for the last ones. */
     private static final int FOUNDING_TIMEOUTS = 10;

@@ -2,6 +2,7 @@ package dev.gyre.raft.bootstrap;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Message;
@@ -27,7 +28,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The filter in front of a group's core. It decides which messages reach the core, and adds the group's identity and
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * </ol>
  */
 public final class MessageFilter {
-    private static final Logger log = LoggerFactory.getLogger(MessageFilter.class);
+    private static final Logger log = SafeLogger.of(MessageFilter.class);
 
     /** The result of checking an incoming message. */
     public enum Verdict {

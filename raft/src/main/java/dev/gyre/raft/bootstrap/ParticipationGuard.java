@@ -4,6 +4,7 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Timer;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Membership;
@@ -38,7 +39,6 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The guard that decides whether this node may take part in its group at all. It suspends the core, so that it gets
@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * either folder is noticed before the first election.
  */
 public final class ParticipationGuard {
-    private static final Logger log = LoggerFactory.getLogger(ParticipationGuard.class);
+    private static final Logger log = SafeLogger.of(ParticipationGuard.class);
 
     /** Nodes are not started at the same moment, so founders wait this many election timeouts for the last ones. */
     private static final int FOUNDING_TIMEOUTS = 3;

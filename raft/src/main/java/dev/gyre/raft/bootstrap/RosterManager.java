@@ -2,6 +2,7 @@ package dev.gyre.raft.bootstrap;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Entry;
@@ -24,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The owner of a group's {@link Roster} at one node. The roster lists each member's address and its <i>floor</i>, the
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>The roster also carries the {@link RosterNotes}.
  */
 final class RosterManager {
-    private static final Logger log = LoggerFactory.getLogger(RosterManager.class);
+    private static final Logger log = SafeLogger.of(RosterManager.class);
 
     private final NodeContext<?, ?> node;
     private final RaftOptions<?> options;

@@ -11,7 +11,8 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.Timer;
-import dev.gyre.core.loop.LogText;
+import dev.gyre.core.log.LogText;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
@@ -33,7 +34,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The catalogue of a cluster's further groups, as one node serves it.
@@ -50,7 +50,7 @@ public final class Catalogue {
     /** The name of the catalogue's own Raft group. */
     public static final String GROUP = "_gyre-catalogue";
 
-    private static final Logger logger = LoggerFactory.getLogger(Catalogue.class);
+    private static final Logger logger = SafeLogger.of(Catalogue.class);
 
     private static final Duration REVIEW_INTERVAL = Duration.ofSeconds(1);
 

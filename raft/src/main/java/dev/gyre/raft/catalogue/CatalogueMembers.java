@@ -5,6 +5,7 @@ import dev.gyre.core.Network;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.Promises;
@@ -25,7 +26,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The policy that founds the catalogue's Raft group when it is first needed, and keeps its voters equal to those of the
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * core of the main group is consulted, so the state of its machine does not matter.
  */
 final class CatalogueMembers implements Placement {
-    private static final Logger logger = LoggerFactory.getLogger(CatalogueMembers.class);
+    private static final Logger logger = SafeLogger.of(CatalogueMembers.class);
 
     /** Members of an earlier release log each request that they do not know, so they are surveyed less often. */
     private static final int OUTDATED_PAUSES = 10;

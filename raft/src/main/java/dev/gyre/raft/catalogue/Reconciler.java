@@ -5,6 +5,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.GroupProblems;
 import dev.gyre.raft.admin.Promises;
@@ -21,7 +22,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The loop that makes this node's groups agree with the catalogue: it starts those that the node hosts, deletes those that
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * is lost in a crash is simply taken again. Events only make it look at a group sooner.
  */
 final class Reconciler {
-    private static final Logger logger = LoggerFactory.getLogger(Reconciler.class);
+    private static final Logger logger = SafeLogger.of(Reconciler.class);
 
     /** Starting a group opens files, so the node's thread attends to its messages after this many. */
     private static final int STARTS_PER_TURN = 8;

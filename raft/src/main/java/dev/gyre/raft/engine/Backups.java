@@ -6,6 +6,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Timer;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.GroupRequest;
 import dev.gyre.raft.admin.Promises;
@@ -20,7 +21,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Takes backups of the state, and keeps each until a client has read all of its parts. */
 final class Backups {
@@ -37,7 +37,7 @@ final class Backups {
     /** A client asks for the next part at once, so one that has been silent for this long has probably stopped. */
     private static final long ABANDONED_NANOS = Duration.ofSeconds(5).toNanos();
 
-    private static final Logger log = LoggerFactory.getLogger(Backups.class);
+    private static final Logger log = SafeLogger.of(Backups.class);
 
     private record Taken(long id, Spool spool, long size) {}
 

@@ -3,6 +3,7 @@ package dev.gyre.raft.engine;
 import dev.gyre.core.codec.EncodedState;
 import dev.gyre.core.codec.ObjectCodec;
 import dev.gyre.core.json.StateImage;
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -11,7 +12,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The default format, which is derived from the types of a machine: binary, or JSON for readers of earlier releases.
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * @param <S> the class of the machine
  */
 public final class DerivedFormat<S> implements HeapFormat<S> {
-    private static final Logger log = LoggerFactory.getLogger(DerivedFormat.class);
+    private static final Logger log = SafeLogger.of(DerivedFormat.class);
 
     private record Binary(EncodedState encoded, OptionalLong sizeBytes) implements State.Image {
         @Override

@@ -7,6 +7,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.health.Health;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
@@ -31,7 +32,6 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one {@link State} in step with the log of one Raft group.
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * <p>Unless a method says otherwise, it must be called on the node's thread.
  */
 public final class Engine implements StateAdmin {
-    private static final Logger log = LoggerFactory.getLogger(Engine.class);
+    private static final Logger log = SafeLogger.of(Engine.class);
 
     private static final String SIZE_GAUGE = "raft_state_bytes";
     private static final String QUOTA_GAUGE = "raft_state_quota_bytes";

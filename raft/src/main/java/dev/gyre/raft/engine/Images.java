@@ -5,6 +5,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
 import java.nio.file.Path;
@@ -13,11 +14,10 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Encodes the state for snapshots and backups. One image is made at a time, so that the heap holds at most one. */
 final class Images {
-    private static final Logger log = LoggerFactory.getLogger(Images.class);
+    private static final Logger log = SafeLogger.of(Images.class);
 
     /** The state as it was after the entry at {@code logIndex}. Its receiver has to {@link #release} it. */
     record Encoded(long logIndex, State.Image image) {}

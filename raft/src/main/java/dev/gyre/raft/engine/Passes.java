@@ -8,6 +8,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.health.Part;
 import dev.gyre.core.health.Section;
 import dev.gyre.core.health.Watch;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.admin.Promises;
 import java.io.Closeable;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the whole state on a background thread: for a snapshot, a backup, its size or its hash. Entries wait while the
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * for a state in memory whose pass does not return. Its result is then discarded, and no other pass begins before it ends.
  */
 final class Passes {
-    private static final Logger log = LoggerFactory.getLogger(Passes.class);
+    private static final Logger log = SafeLogger.of(Passes.class);
 
     /** Entries wait for a pass as long as for a stalled entry, which is this share of the limit for a snapshot. */
     private static final int PATIENCE_SHARE = 6;

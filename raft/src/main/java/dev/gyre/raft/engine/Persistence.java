@@ -6,6 +6,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Timer;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.Promises;
@@ -17,7 +18,6 @@ import java.util.concurrent.Callable;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides when the state is stored, and exchanges snapshots with Raft. A state in memory is encoded whenever Raft wants
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * entry, and encode them in turns. The hashes of these passes are of the same index, and so can be compared.
  */
 final class Persistence {
-    private static final Logger log = LoggerFactory.getLogger(Persistence.class);
+    private static final Logger log = SafeLogger.of(Persistence.class);
 
     /** Bounds the work that a restart repeats, and yet lets many entries share the cost of a commit. */
     private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);

@@ -4,6 +4,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.GroupRequest.AskStateOk;
 import dev.gyre.raft.admin.Peers;
@@ -18,7 +19,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the members of a group from capturing their states at the same time. A member asks the others before it begins.
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * pass of its own to make, so that the leadership does not come straight back.
  */
 final class Turns {
-    private static final Logger log = LoggerFactory.getLogger(Turns.class);
+    private static final Logger log = SafeLogger.of(Turns.class);
 
     private static final Duration ASK_TIMEOUT = Duration.ofMillis(500);
 

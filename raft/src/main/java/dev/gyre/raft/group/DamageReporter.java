@@ -1,16 +1,16 @@
 package dev.gyre.raft.group;
 
 import dev.gyre.core.Monitoring;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.core.Position;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.DoubleConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The log lines and gauges for damage to a group's files at this node, and for the entries that it has cost. */
 final class DamageReporter {
-    private static final Logger log = LoggerFactory.getLogger(DamageReporter.class);
+    private static final Logger log = SafeLogger.of(DamageReporter.class);
 
     private final String label;
     private final TreeSet<String> found;

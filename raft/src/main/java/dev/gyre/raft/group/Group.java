@@ -7,6 +7,8 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.SimulationHooks;
 import dev.gyre.core.health.Part;
+import dev.gyre.core.log.LogText;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftLoad;
 import dev.gyre.raft.RaftOptions;
@@ -70,7 +72,6 @@ import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One replica of a Raft group. It feeds inputs to the {@link RaftCore}, and carries out each {@link Output} in the
@@ -96,7 +97,7 @@ import org.slf4j.LoggerFactory;
  * @param <E> the type of the replicated values
  */
 public final class Group<E> implements JoiningReplica<E> {
-    private static final Logger log = LoggerFactory.getLogger(Group.class);
+    private static final Logger log = SafeLogger.of(Group.class);
 
     /** A node is not ready if it has not heard its leader for this many election timeouts. */
     private static final int LEADER_SILENCE_TIMEOUTS = 4;
@@ -372,6 +373,7 @@ public final class Group<E> implements JoiningReplica<E> {
     /** See {@code RaftService.findings}. */
     public List<Problem> findings() {
         return Stream.concat(groupFindings().stream(), health.hostProblems().stream())
+                .map(LogText::problem)
                 .toList();
     }
 

@@ -8,6 +8,7 @@ import dev.gyre.core.health.Part;
 import dev.gyre.core.health.Section;
 import dev.gyre.core.health.Severity;
 import dev.gyre.core.health.Watch;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftOptions;
 import java.util.EnumSet;
 import java.util.List;
@@ -16,14 +17,13 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A group's section of the node's {@link Health}. It watches that entries are committed and applied and that snapshots
  * are written, and publishes the problems that the group and its service find on the node's thread.
  */
 final class GroupHealth {
-    private static final Logger log = LoggerFactory.getLogger(GroupHealth.class);
+    private static final Logger log = SafeLogger.of(GroupHealth.class);
 
     /** Problems change rarely, and collecting them runs code of the service. */
     static final long PUBLISH_INTERVAL_NANOS = 1_000_000_000;

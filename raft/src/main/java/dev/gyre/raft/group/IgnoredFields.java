@@ -1,18 +1,18 @@
 package dev.gyre.raft.group;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftProblem;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The report that this node has applied an entry without one of its values. That is how an old program reads an optional
  * component that a newer one has added. It may be harmless, so the entry is not refused.
  */
 final class IgnoredFields {
-    private static final Logger log = LoggerFactory.getLogger(IgnoredFields.class);
+    private static final Logger log = SafeLogger.of(IgnoredFields.class);
 
     private final String self;
     private final RaftOptions<?> options;

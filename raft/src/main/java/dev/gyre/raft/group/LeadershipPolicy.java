@@ -3,6 +3,7 @@ package dev.gyre.raft.group;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.core.Answer;
 import dev.gyre.raft.core.Notice;
 import dev.gyre.raft.core.RoleName;
@@ -11,7 +12,6 @@ import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The decisions about who should lead, beyond Raft's own elections. None of them affects safety.
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 final class LeadershipPolicy {
-    private static final Logger log = LoggerFactory.getLogger(LeadershipPolicy.class);
+    private static final Logger log = SafeLogger.of(LeadershipPolicy.class);
 
     /** The replica whose core carries out the decisions. It passes the resulting notices to {@link #noticed}. */
     interface Replica {

@@ -2,6 +2,7 @@ package dev.gyre.raft.group;
 
 import dev.gyre.core.Promise;
 import dev.gyre.core.Timer;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.apply.Snapshotter;
 import dev.gyre.raft.bootstrap.MessageFilter;
 import dev.gyre.raft.core.EntryArchive;
@@ -22,7 +23,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A group's access to its log storage. It makes all writes of a turn durable with one fsync, runs one fsync at a time,
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * @param <V> the type of the values in the log
  */
 final class LogWriter<V> implements Snapshotter.Store, MessageFilter.MetadataWriter {
-    private static final Logger log = LoggerFactory.getLogger(LogWriter.class);
+    private static final Logger log = SafeLogger.of(LogWriter.class);
 
     /** The callbacks of a log writer. */
     interface Listener {

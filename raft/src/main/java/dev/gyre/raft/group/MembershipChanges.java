@@ -3,6 +3,7 @@ package dev.gyre.raft.group;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.bootstrap.PendingChange;
 import dev.gyre.raft.core.Answer;
@@ -15,7 +16,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The membership changes that this node leads, one at a time. A change is either requested here, or inherited from an
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * request after an election joins that change, and can also cancel it.
  */
 final class MembershipChanges {
-    private static final Logger log = LoggerFactory.getLogger(MembershipChanges.class);
+    private static final Logger log = SafeLogger.of(MembershipChanges.class);
 
     /** The replica whose core carries out the changes. It passes the resulting notices to {@link #noticed}. */
     interface Replica {

@@ -2,6 +2,7 @@ package dev.gyre.raft.group;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.apply.ApplyQueue;
 import dev.gyre.raft.apply.StoredState;
 import dev.gyre.raft.core.RaftCore;
@@ -9,7 +10,6 @@ import dev.gyre.raft.core.Snapshot;
 import dev.gyre.raft.storage.SnapshotWriter;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The part of a group that serves a state machine that persists itself. It cuts the log with markers, and obtains a
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * deleted when the core no longer uses it. Markers do not wait for any of this.
  */
 final class SelfPersistence {
-    private static final Logger log = LoggerFactory.getLogger(SelfPersistence.class);
+    private static final Logger log = SafeLogger.of(SelfPersistence.class);
 
     private enum Stage {
         IDLE,

@@ -3,6 +3,7 @@ package dev.gyre.raft.node;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.shared.EventLoop;
@@ -21,14 +22,13 @@ import dev.gyre.raft.wire.ProposalCodec;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The logs of all groups of a node. They live in one {@link SharedFolder}, behind a {@link Journal} that combines their
  * fsyncs once the node has many groups.
  */
 final class GroupLogs {
-    private static final Logger log = LoggerFactory.getLogger(GroupLogs.class);
+    private static final Logger log = SafeLogger.of(GroupLogs.class);
 
     /** The journal retains one MiB per group, up to this many, because a restart has to read all of it. */
     private static final int RETAINED_MIB_MAX = 1 << 10;

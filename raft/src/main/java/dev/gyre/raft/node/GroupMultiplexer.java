@@ -10,6 +10,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.SimulationHooks;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.core.loop.Arrivals;
 import dev.gyre.core.loop.DuplicateProtocol;
 import dev.gyre.raft.RaftEvent;
@@ -37,7 +38,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The embedded service that hosts all Raft groups of a node. Their messages and timers arrive here, and never reach the
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * see {@link EventLoop}.
  */
 public final class GroupMultiplexer implements Service<RaftWire, Runnable> {
-    private static final Logger log = LoggerFactory.getLogger(GroupMultiplexer.class);
+    private static final Logger log = SafeLogger.of(GroupMultiplexer.class);
 
     private static final int MAX_DELETED_NAMES = 4096;
 

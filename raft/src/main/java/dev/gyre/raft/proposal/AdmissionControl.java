@@ -1,6 +1,7 @@
 package dev.gyre.raft.proposal;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftLoad;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftProblem;
@@ -14,7 +15,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The decision whether a node can take on more work for a group.
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>When the node's {@link LogMemoryBudget} is full, it refuses forwarded proposals as well.
  */
 public final class AdmissionControl {
-    private static final Logger log = LoggerFactory.getLogger(AdmissionControl.class);
+    private static final Logger log = SafeLogger.of(AdmissionControl.class);
 
     /**
      * The backlog may take this part of the proposal timeout. The rest is for replication, and for the entries that are

@@ -6,13 +6,13 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.replica.wire.Wire;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One request of a client other than a command, which is sent again and again until it gets a reply or a final error, or
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Exchange {
 
-    private static final Logger log = LoggerFactory.getLogger(Exchange.class);
+    private static final Logger log = SafeLogger.of(Exchange.class);
 
     /** The time after which a request that is still failing is logged. Only a watch usually lasts that long. */
     static final long WARNING_NANOS = Duration.ofSeconds(40).toNanos();

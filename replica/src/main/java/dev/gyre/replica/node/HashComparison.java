@@ -5,6 +5,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.SimulationHooks;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.core.Membership;
 import dev.gyre.raft.engine.Engine;
@@ -21,7 +22,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.DoubleConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects replicas that have diverged. At an {@link Entry.Hash} or an {@link Entry.Snapshot}, every member hashes its
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * next comparison.
  */
 final class HashComparison {
-    private static final Logger log = LoggerFactory.getLogger(HashComparison.class);
+    private static final Logger log = SafeLogger.of(HashComparison.class);
 
     /** The number of this member's hashes that are kept for members that lag behind. */
     private static final int RETAINED_HASHES = 16;

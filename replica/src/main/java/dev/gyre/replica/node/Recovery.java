@@ -9,6 +9,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.config.Setting;
 import dev.gyre.core.config.SettingValues;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.RaftService;
 import dev.gyre.raft.admin.Promises;
@@ -33,7 +34,6 @@ import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Gets a group past a call of the machine that has failed.
@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
  * if the group can do without it.
  */
 final class Recovery {
-    private static final Logger log = LoggerFactory.getLogger(Recovery.class);
+    private static final Logger log = SafeLogger.of(Recovery.class);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 

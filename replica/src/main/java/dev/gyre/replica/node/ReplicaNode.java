@@ -9,7 +9,8 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
-import dev.gyre.core.loop.LogText;
+import dev.gyre.core.log.LogText;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
@@ -52,11 +53,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The replicas of one node: a main group, and any number of further ones. It routes messages to their members. */
 public final class ReplicaNode {
-    private static final Logger log = LoggerFactory.getLogger(ReplicaNode.class);
+    private static final Logger log = SafeLogger.of(ReplicaNode.class);
 
     /** The name of the main Raft group, which is the one that the tools for logs assume. */
     private static final String MAIN_GROUP = "raft";

@@ -2,6 +2,7 @@ package dev.gyre.replica.state;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.SimulationHooks;
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -13,7 +14,6 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a call of a machine in memory that does not return from holding the thread which all groups of the node share.
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * isolation begins, so that the next process does not hang at the same entry.
  */
 public final class CallGuard {
-    private static final Logger log = LoggerFactory.getLogger(CallGuard.class);
+    private static final Logger log = SafeLogger.of(CallGuard.class);
 
     /** The share of the stall timeout for which a call may hold the node's thread: by default a second. */
     private static final int PATIENCE_SHARE = 5;

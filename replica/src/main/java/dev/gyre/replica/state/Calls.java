@@ -2,7 +2,8 @@ package dev.gyre.replica.state;
 
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.RpcError;
-import dev.gyre.core.loop.LogText;
+import dev.gyre.core.log.LogText;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.StateQuota;
 import dev.gyre.raft.replicated.Growth;
@@ -17,14 +18,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes the calls of the machine that one entry causes: its timers, the ends of sessions, and its commands. It numbers
  * them, leaves out those that the group has decided to refuse, and turns replies into answers.
  */
 final class Calls<C, R> {
-    private static final Logger log = LoggerFactory.getLogger(Calls.class);
+    private static final Logger log = SafeLogger.of(Calls.class);
 
     /** Abandons an entry at a call that has failed. */
     static final class Halt extends RuntimeException {

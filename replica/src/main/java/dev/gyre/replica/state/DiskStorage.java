@@ -1,6 +1,7 @@
 package dev.gyre.replica.state;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.Folders;
@@ -24,7 +25,6 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lets a {@link DiskMachine} store itself, together with a {@link LedgerFile}.
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * {@code A}, the length of the attachment (4 bytes) and the attachment.
  */
 final class DiskStorage<C, R, S extends Machine<C, R>> extends MachineStorage<C, R, S> implements State.OnDisk {
-    private static final Logger log = LoggerFactory.getLogger(DiskStorage.class);
+    private static final Logger log = SafeLogger.of(DiskStorage.class);
 
     /** The folder of the machines that read a backup before it is restored. */
     private static final String STAGING = "staging";

@@ -3,6 +3,7 @@ package dev.gyre.replica.state;
 import dev.gyre.core.NodeProblem;
 import dev.gyre.core.ProblemCode;
 import dev.gyre.core.codec.RenamedField;
+import dev.gyre.core.log.LogText;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.replica.wire.Call;
 import java.util.Optional;
@@ -13,6 +14,11 @@ import java.util.Optional;
  * @param description says what has failed and why, as a clause
  */
 public record Failure(Call call, String description, Optional<Throwable> cause) {
+    /** Makes the description safe to show, and small enough for the entry that refuses the call. */
+    public Failure {
+        description = LogText.line(description);
+    }
+
     /** Returns the code with which the halt is reported. */
     public ProblemCode code() {
         return cause.orElse(null) instanceof RenamedField ? NodeProblem.FIELD_RENAMED : RaftProblem.MACHINE_HALTED;

@@ -5,6 +5,7 @@ import dev.gyre.core.InvariantViolation;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.raft.engine.Engine;
@@ -33,7 +34,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A machine and its {@link Ledger}, which change together as entries are applied. The engine calls its methods one at a
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * @param <S> the class of the machine
  */
 public final class ReplicatedMachine<C, R, S extends Machine<C, R>> {
-    private static final Logger log = LoggerFactory.getLogger(ReplicatedMachine.class);
+    private static final Logger log = SafeLogger.of(ReplicatedMachine.class);
 
     /** Leaves room for 2^52 indexes or microseconds below 2^53, up to which every JSON parser reads integers exactly. */
     private static final long SESSION_BASE_MASK = (1L << 52) - 1;

@@ -1,13 +1,13 @@
 package dev.gyre.replica.state;
 
 import dev.gyre.core.json.EntryFields;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.storage.EntryCodec;
 import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A client's check for renamed components in replies and events, which warns once for each class. Thread-safe.
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * looks like an added one beside an empty one. That is a correct change, so the reply is not refused.
  */
 public final class ReplyFields {
-    private static final Logger log = LoggerFactory.getLogger(ReplyFields.class);
+    private static final Logger log = SafeLogger.of(ReplyFields.class);
 
     private final EntryFields fields;
     private final Set<Class<?>> reported = ConcurrentHashMap.newKeySet();

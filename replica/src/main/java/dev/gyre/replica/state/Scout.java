@@ -1,6 +1,6 @@
 package dev.gyre.replica.state;
 
-import dev.gyre.core.loop.LogText;
+import dev.gyre.core.log.LogText;
 import dev.gyre.raft.engine.Attempt;
 import dev.gyre.replica.Machine;
 import dev.gyre.replica.wire.Call;

@@ -2,6 +2,7 @@ package dev.gyre.replica.thread;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.replica.Lead;
 import dev.gyre.replica.node.LeaderLease;
 import java.time.Duration;
@@ -11,14 +12,13 @@ import java.util.concurrent.Future;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The thread that runs one task of an application, once in each period in which the node has the {@link LeaderLease}. It
  * is interrupted at the lease's deadline without any help from the node's thread.
  */
 public final class LeaderThread implements LeaderLease.Holder {
-    private static final Logger log = LoggerFactory.getLogger(LeaderThread.class);
+    private static final Logger log = SafeLogger.of(LeaderThread.class);
 
     private static final Duration RESTART_DELAY = Duration.ofSeconds(1);
 

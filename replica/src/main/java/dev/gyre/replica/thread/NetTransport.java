@@ -2,6 +2,7 @@ package dev.gyre.replica.thread;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.net.NetClient;
 import dev.gyre.net.NetClientOptions;
@@ -20,7 +21,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The connections to one cluster, which all clients of this JVM with the same addresses, options and credentials share.
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * and a busy one asks for its leader.
  */
 final class NetTransport implements Transport, Executor, AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(NetTransport.class);
+    private static final Logger log = SafeLogger.of(NetTransport.class);
 
     /** The number of requests with commands in one period at which a group asks for its leader. */
     private static final int BUSY_REQUESTS = 8;

@@ -1,14 +1,14 @@
 package dev.gyre.replica.thread;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.replica.SessionState;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjLongConsumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Passes the states of sessions to a listener of the application, one at a time and in order, on virtual threads. */
 public final class OrderedListener implements ObjLongConsumer<SessionState> {
-    private static final Logger log = LoggerFactory.getLogger(OrderedListener.class);
+    private static final Logger log = SafeLogger.of(OrderedListener.class);
 
     private final ObjLongConsumer<SessionState> listener;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(true);

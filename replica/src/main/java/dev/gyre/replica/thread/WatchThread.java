@@ -1,6 +1,7 @@
 package dev.gyre.replica.thread;
 
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.replica.Published;
 import dev.gyre.replica.Watch;
 import dev.gyre.replica.client.ClientCore;
@@ -10,11 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A watch that fetches a page of events, passes them to its listener, and only then fetches the next. */
 public final class WatchThread<R> implements Watch {
-    private static final Logger log = LoggerFactory.getLogger(WatchThread.class);
+    private static final Logger log = SafeLogger.of(WatchThread.class);
 
     private final FutureBridge bridge;
     private final ClientCore<?, R> client;

@@ -7,7 +7,7 @@ import dev.gyre.core.RpcError;
 import dev.gyre.core.codec.MalformedPayload;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.codec.TrustedJson;
-import dev.gyre.core.loop.LogText;
+import dev.gyre.core.log.LogText;
 import dev.gyre.raft.RaftProblem;
 import dev.gyre.raft.admin.Promises;
 import dev.gyre.raft.storage.EntryCodec;

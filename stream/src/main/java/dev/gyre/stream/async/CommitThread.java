@@ -1,5 +1,6 @@
 package dev.gyre.stream.async;
 
+import dev.gyre.core.log.SafeLogger;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -7,14 +8,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The thread on which a sink calls its destination, so that no worker waits for it. It runs tasks in order until one
  * fails. The methods are for the worker's thread, except where stated.
  */
 public final class CommitThread {
-    private static final Logger log = LoggerFactory.getLogger(CommitThread.class);
+    private static final Logger log = SafeLogger.of(CommitThread.class);
 
     private static final Duration IDLE_INTERVAL = Duration.ofMinutes(1);
 

@@ -2,6 +2,7 @@ package dev.gyre.stream.checkpoint;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.rows.DatabaseImage;
@@ -16,14 +17,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The stored objects that a node knows to be damaged. Its worker does not refer to them in further snapshots, and so stores
  * their state again. They are forgotten when the last snapshot no longer needs them.
  */
 public final class DamagedObjects {
-    private static final Logger log = LoggerFactory.getLogger(DamagedObjects.class);
+    private static final Logger log = SafeLogger.of(DamagedObjects.class);
 
     /**
      * The finding of a reader.

@@ -5,6 +5,7 @@ import static dev.gyre.stream.async.Promises.all;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.control.ClusterIdentity;
 import dev.gyre.stream.control.JobProblem;
@@ -25,7 +26,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The files of one worker's database in the snapshot store. It fetches them when the worker starts, and stores those that
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * or has found to be damaged.
  */
 public final class DatabaseFiles {
-    private static final Logger log = LoggerFactory.getLogger(DatabaseFiles.class);
+    private static final Logger log = SafeLogger.of(DatabaseFiles.class);
 
     /** The number of snapshots that a job retains beside its last. */
     private static final int OLDER_SNAPSHOTS = 2;

@@ -3,6 +3,7 @@ package dev.gyre.stream.checkpoint;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.async.Promises;
 import dev.gyre.stream.async.TaskLimit;
 import dev.gyre.stream.control.ClusterIdentity;
@@ -26,7 +27,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The catalogue of a job's stored objects. It knows which are needed, deletes the others, and reports those that are
@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * <p>All methods must be called on the node's thread.
  */
 public final class FileCatalogue {
-    private static final Logger log = LoggerFactory.getLogger(FileCatalogue.class);
+    private static final Logger log = SafeLogger.of(FileCatalogue.class);
 
     /** The first and the last snapshot that may refer to an object. */
     record Span(long first, long last) {}

@@ -3,6 +3,7 @@ package dev.gyre.stream.checkpoint;
 import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.JobPhase;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The leader's periodic check that the last snapshot is still in the job's snapshot folder. Unlike a bucket, a folder is not
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * the snapshot that they take for the last may have been retired.
  */
 final class FolderWatch {
-    private static final Logger log = LoggerFactory.getLogger(FolderWatch.class);
+    private static final Logger log = SafeLogger.of(FolderWatch.class);
 
     /** A check costs as much as that of a new snapshot, of which there is usually one per second. */
     private static final Duration INTERVAL = Duration.ofSeconds(5);

@@ -1,6 +1,7 @@
 package dev.gyre.stream.checkpoint;
 
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.ControlEntry;
 import dev.gyre.stream.control.ControlState;
@@ -18,7 +19,6 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The protocol that lets a job outlive its cluster. The leader holds back two kinds of entry until a conditional write
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * an entry that an earlier pointer has recorded stays safe to propose.
  */
 final class PointerGate {
-    private static final Logger log = LoggerFactory.getLogger(PointerGate.class);
+    private static final Logger log = SafeLogger.of(PointerGate.class);
 
     /** The pause after a failure or a refusal, before the pointer is read again. */
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);

@@ -2,6 +2,7 @@ package dev.gyre.stream.checkpoint;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.snapshot.Section;
 import dev.gyre.stream.snapshot.SectionRef;
 import dev.gyre.stream.snapshot.SnapshotStore;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The locations of restored key groups in the objects of earlier generations. New snapshots can refer to them while
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * {@link SnapshotOrigin} says when that is allowed.
  */
 public final class RestoredLocations {
-    private static final Logger log = LoggerFactory.getLogger(RestoredLocations.class);
+    private static final Logger log = SafeLogger.of(RestoredLocations.class);
 
     /** The waste at the end of an object that is ignored in any case. It leaves room for the index and the manifest. */
     private static final long MIN_PROBE_BYTES = 64 << 10;

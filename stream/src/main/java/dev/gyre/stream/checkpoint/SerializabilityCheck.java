@@ -1,5 +1,6 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.codec.BytesOut;
 import dev.gyre.stream.codec.Types;
@@ -9,7 +10,6 @@ import dev.gyre.stream.state.GroupSnapshotOutput;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An early check that each operator's state can be serialized, made on its first keys. Otherwise an unregistered type
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * an operator that rarely gets one.
  */
 public final class SerializabilityCheck implements GroupSnapshotOutput {
-    private static final Logger log = LoggerFactory.getLogger(SerializabilityCheck.class);
+    private static final Logger log = SafeLogger.of(SerializabilityCheck.class);
 
     private final Types types;
     private final boolean arePeriodic;

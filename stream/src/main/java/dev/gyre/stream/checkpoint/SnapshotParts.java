@@ -3,6 +3,7 @@ package dev.gyre.stream.checkpoint;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.Decision;
 import dev.gyre.stream.control.Report;
@@ -17,14 +18,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The life cycle of one worker's snapshot parts in the store that all workers share. Parts are uploaded while they are
  * being written, and withdrawn if their snapshot is aborted. Otherwise they pass to the {@link FileCatalogue}.
  */
 public final class SnapshotParts {
-    private static final Logger log = LoggerFactory.getLogger(SnapshotParts.class);
+    private static final Logger log = SafeLogger.of(SnapshotParts.class);
 
     /** The most bytes in flight to the store: enough to keep a disk busy, and small compared to a large state. */
     private static final long MAX_BYTES_IN_FLIGHT = 16 << 20;

@@ -6,6 +6,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.ClusterIdentity;
 import dev.gyre.stream.control.ControlState;
@@ -29,7 +30,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The snapshot store of a node, which passes each request to the store that the job's log names for it. This is how a
@@ -46,7 +46,7 @@ public final class SnapshotRouter implements SnapshotStore {
     /** Stands for the URL of the storage that a job uses without a location. Part of the stored format. */
     static final String OWN_STORAGE = "the job's own storage";
 
-    private static final Logger log = LoggerFactory.getLogger(SnapshotRouter.class);
+    private static final Logger log = SafeLogger.of(SnapshotRouter.class);
 
     private final NodeContext<?, ?> node;
     private final ControlState state;

@@ -1,13 +1,13 @@
 package dev.gyre.stream.checkpoint;
 
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.SafeLogger;
 import java.time.Duration;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The times at which a {@link FileCatalogue} lists its store, and the reports of sweeps that fail or hang. */
 final class SweepSchedule {
-    private static final Logger log = LoggerFactory.getLogger(SweepSchedule.class);
+    private static final Logger log = SafeLogger.of(SweepSchedule.class);
 
     /** The time between the listings of a running job, for each request that one takes. */
     private static final Duration INTERVAL = Duration.ofMinutes(1);

@@ -1,17 +1,17 @@
 package dev.gyre.stream.checkpoint;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.checkpoint.FileCatalogue.Span;
 import java.util.Collection;
 import java.util.TreeMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The files that one worker has stored since the last commit. While snapshots keep failing, compactions make them obsolete,
  * and they would fill the store. Only the worker can release them, since only it knows which it will refer to again.
  */
 final class UncommittedFiles {
-    private static final Logger log = LoggerFactory.getLogger(UncommittedFiles.class);
+    private static final Logger log = SafeLogger.of(UncommittedFiles.class);
 
     private final FileCatalogue catalogue;
     private final TreeMap<String, Span> spans = new TreeMap<>();

@@ -1,11 +1,11 @@
 package dev.gyre.stream.connector;
 
+import dev.gyre.core.log.SafeLogger;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A daemon thread for the blocking work of a source or a sink, which cannot die unnoticed. Whatever ends its task before
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * A task releases its own resources, typically with {@code try}-with-resources. This class is thread-safe.
  */
 public final class BackgroundThread implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(BackgroundThread.class);
+    private static final Logger log = SafeLogger.of(BackgroundThread.class);
 
     private final Thread thread;
     private final Semaphore wakeUps = new Semaphore(0);

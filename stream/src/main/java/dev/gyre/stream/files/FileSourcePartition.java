@@ -2,6 +2,7 @@ package dev.gyre.stream.files;
 
 import dev.gyre.core.Problem;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Output;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the files that have had one name, in order: usually just one, and for a rotated log each in turn. The file that
@@ -46,7 +46,7 @@ public final class FileSourcePartition<T> implements Source.Partition<T> {
     /** The wait for a rotation to finish renaming files. */
     private static final Duration RETRY = Duration.ofMillis(20);
 
-    private static final Logger log = LoggerFactory.getLogger(FileSourcePartition.class);
+    private static final Logger log = SafeLogger.of(FileSourcePartition.class);
 
     private final FileLocator locator;
     private final Path path;

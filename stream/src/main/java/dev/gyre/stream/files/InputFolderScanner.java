@@ -1,6 +1,7 @@
 package dev.gyre.stream.files;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.OperatorProblem;
 import java.io.IOException;
 import java.nio.file.FileSystemLoopException;
@@ -25,7 +26,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lists the input files of a folder, each under one name, and finds files that have been renamed. Which of several names
@@ -46,7 +46,7 @@ public final class InputFolderScanner {
 
     private static final String GZIP = ".gz";
 
-    private static final Logger log = LoggerFactory.getLogger(InputFolderScanner.class);
+    private static final Logger log = SafeLogger.of(InputFolderScanner.class);
 
     private final Path path;
     private final FileNameFilter filter;

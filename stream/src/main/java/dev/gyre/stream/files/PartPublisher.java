@@ -1,5 +1,6 @@
 package dev.gyre.stream.files;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.PermanentFailure;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The second phase of the commit of a {@link FolderParts}, which gives prepared files their final names. It is
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * folder therefore has a trace of that file, and a folder without one has lost it.
  */
 final class PartPublisher {
-    private static final Logger log = LoggerFactory.getLogger(PartPublisher.class);
+    private static final Logger log = SafeLogger.of(PartPublisher.class);
 
     private static final String COPY = ".copy";
     private static final String REPLACED = ".replaced";

@@ -1,12 +1,12 @@
 package dev.gyre.stream.files;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.TransientFailure;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Repeats a task of a background thread for as long as its store is unavailable, and tells other threads why it waits. */
 final class Retries {
@@ -15,7 +15,7 @@ final class Retries {
     /** The pause doubles up to this, so that a server that throttles can recover, and the end of an outage is still noticed soon. */
     private static final long MAX_PAUSE_MILLIS = 5_000;
 
-    private static final Logger log = LoggerFactory.getLogger(Retries.class);
+    private static final Logger log = SafeLogger.of(Retries.class);
 
     private volatile Optional<String> outage = Optional.empty();
     private long pauseMillis = FIRST_PAUSE_MILLIS;

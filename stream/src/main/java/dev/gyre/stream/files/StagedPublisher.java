@@ -1,5 +1,6 @@
 package dev.gyre.stream.files;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.TransientFailure;
 import java.io.ByteArrayInputStream;
@@ -15,7 +16,6 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The second phase of the commit of a {@link StagedParts}, which joins the chunks of a file under its final name. All
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 record StagedPublisher(String sink, StagedOutput output) {
     private static final String MARK = "published-";
-    private static final Logger log = LoggerFactory.getLogger(StagedPublisher.class);
+    private static final Logger log = SafeLogger.of(StagedPublisher.class);
 
     /** Checks that the store can be written. A job that starts from nothing must not find the files of another run. */
     void open(String writer, boolean isFresh, Optional<String> clusterId) {

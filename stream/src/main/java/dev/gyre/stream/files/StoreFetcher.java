@@ -1,6 +1,7 @@
 package dev.gyre.stream.files;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The task of a {@link StoreReader}'s background thread. It lists the store, and decodes new files in the order of their names.
@@ -38,7 +38,7 @@ final class StoreFetcher<T> implements BackgroundThread.Task {
 
     private static final Duration WAIT_FOR_ROOM = Duration.ofSeconds(1);
 
-    private static final Logger log = LoggerFactory.getLogger(StoreFetcher.class);
+    private static final Logger log = SafeLogger.of(StoreFetcher.class);
 
     private final StoreInput<T> input;
     private final SharedListing listing;

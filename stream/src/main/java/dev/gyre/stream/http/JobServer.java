@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import dev.gyre.core.config.Configuration;
 import dev.gyre.core.config.Setting;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.core.page.OriginGuard;
 import dev.gyre.core.security.Authenticator;
 import dev.gyre.core.security.ServerTls;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An HTTP server through which clients inspect and control a running {@link LocalJob}. The {@code job} command is one
@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * <p>This class is thread-safe. Closing the server leaves the job running.
  */
 public final class JobServer implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(JobServer.class);
+    private static final Logger log = SafeLogger.of(JobServer.class);
 
     /**
      * How long {@link #close} waits for requests in progress. A program typically closes the server as soon as its job

@@ -7,8 +7,9 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Principal;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.LogText;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.core.loop.LogLimiter;
-import dev.gyre.core.loop.LogText;
 import dev.gyre.core.page.LivePage;
 import dev.gyre.core.page.OriginGuard;
 import dev.gyre.core.security.Authentication;
@@ -31,7 +32,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Serves the live page and the {@link JobRoutes} of a local job on the JDK's HTTP server. Thread-safe. */
 final class RequestHandler implements HttpHandler {
@@ -44,7 +44,7 @@ final class RequestHandler implements HttpHandler {
     /** The longest unwanted body that the JDK's server skips to keep a connection open. Longer ones close it. */
     private static final long MAX_SKIPPED_BYTES = 64 * 1024;
 
-    private static final Logger log = LoggerFactory.getLogger(RequestHandler.class);
+    private static final Logger log = SafeLogger.of(RequestHandler.class);
 
     private final MountedJob job;
     private final String jobName;

@@ -2,6 +2,7 @@ package dev.gyre.stream.local;
 
 import dev.gyre.core.Problem;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.control.CommittedSnapshot;
 import dev.gyre.stream.control.Decision;
@@ -24,14 +25,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The progress of a job in this process. The nodes update it through their {@linkplain #watcher watchers}, and the
  * application's threads wait for it. Thread-safe.
  */
 public final class JobLifecycle {
-    private static final Logger log = LoggerFactory.getLogger(JobLifecycle.class);
+    private static final Logger log = SafeLogger.of(JobLifecycle.class);
 
     private final Milestone stopped = new Milestone();
     private final Milestone completed = new Milestone();

@@ -2,6 +2,7 @@ package dev.gyre.stream.monitor;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
@@ -23,14 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Measures a node's worker and its sources, and logs their warnings. It outlives the workers, so that the counts continue
  * across generations.
  */
 public final class WorkerMonitor {
-    private static final Logger log = LoggerFactory.getLogger(WorkerMonitor.class);
+    private static final Logger log = SafeLogger.of(WorkerMonitor.class);
 
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 

@@ -3,6 +3,7 @@ package dev.gyre.stream.node;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.autoscale.Autoscaler;
 import dev.gyre.stream.autoscale.AutoscalerSettings;
 import dev.gyre.stream.control.Answer;
@@ -16,14 +17,13 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a job's {@link Autoscaler} while this node is the leader, and requests the rescales that it recommends. Nothing of
  * it is replicated: a new leader observes the job for a full window before it changes anything.
  */
 final class AutoscaleDriver {
-    private static final Logger log = LoggerFactory.getLogger(AutoscaleDriver.class);
+    private static final Logger log = SafeLogger.of(AutoscaleDriver.class);
 
     private final NodeContext<?, ?> node;
     private final AutoscalerSettings settings;

@@ -3,6 +3,7 @@ package dev.gyre.stream.node;
 import dev.gyre.core.Farewell;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
 import dev.gyre.raft.RaftService;
@@ -20,11 +21,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The deployment of nodes that start, stop and fail separately. The log keeps the numbers of their workers. */
 final class ClusterDeployment implements Deployment {
-    private static final Logger log = LoggerFactory.getLogger(ClusterDeployment.class);
+    private static final Logger log = SafeLogger.of(ClusterDeployment.class);
 
     /** The time between two attempts to pass on the leadership, during each of which the job decides nothing. */
     private static final Duration HAND_OVER_PAUSE = Duration.ofSeconds(5);

@@ -2,8 +2,8 @@ package dev.gyre.stream.node;
 
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.log.SafeLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An empty file whose name says that this node's sinks have committed the output of a suspension, so that the node can
@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
  * @param clusterId distinguishes the jobs that share the storage
  */
 record CommitReceipt(Storage storage, String clusterId, long snapshot) {
-    private static final Logger log = LoggerFactory.getLogger(CommitReceipt.class);
+    private static final Logger log = SafeLogger.of(CommitReceipt.class);
 
     private String prefix() {
         return "output-committed-" + clusterId + "-";

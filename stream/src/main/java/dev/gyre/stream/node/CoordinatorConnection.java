@@ -4,6 +4,7 @@ import dev.gyre.core.NodeContext;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Timer;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftService;
 import dev.gyre.stream.checkpoint.PartChecks;
 import dev.gyre.stream.control.Announcement;
@@ -22,7 +23,6 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A node's connection to the job's coordinator, wherever that runs. What the node sends goes to the leader over the
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Delivery is not reliable. Senders repeat what is still valid when a leader solicits it.
  */
 final class CoordinatorConnection {
-    private static final Logger log = LoggerFactory.getLogger(CoordinatorConnection.class);
+    private static final Logger log = SafeLogger.of(CoordinatorConnection.class);
 
     private final NodeContext<JobMessage, Signal> node;
     private final Deployment deployment;

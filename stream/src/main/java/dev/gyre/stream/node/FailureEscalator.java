@@ -1,6 +1,7 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.OperatorFailure;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.TransientFailure;
@@ -14,7 +15,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The restart policy of a node. It reports a worker's failure to the log, the watcher and the coordinator, and
@@ -44,7 +44,7 @@ final class FailureEscalator {
             "java.sql.SQLTransientException",
             "java.sql.SQLRecoverableException");
 
-    private static final Logger log = LoggerFactory.getLogger(FailureEscalator.class);
+    private static final Logger log = SafeLogger.of(FailureEscalator.class);
 
     private final String node;
     private final JobNodeSettings settings;

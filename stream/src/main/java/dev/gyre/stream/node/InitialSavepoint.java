@@ -1,17 +1,17 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.checkpoint.LocationFact;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.JobProblem;
 import dev.gyre.stream.control.Savepoint;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The savepoint that a node's program names, and the explanation if the job does not start from it. */
 final class InitialSavepoint {
-    private static final Logger log = LoggerFactory.getLogger(InitialSavepoint.class);
+    private static final Logger log = SafeLogger.of(InitialSavepoint.class);
 
     private final String node;
     private final ControlState state;

@@ -12,6 +12,8 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.health.Health;
+import dev.gyre.core.log.LogText;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
@@ -59,7 +61,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The service that runs one node of a job. Each node is a member of the job's Raft group and may host a worker.
@@ -74,7 +75,7 @@ import org.slf4j.LoggerFactory;
  * <p>All methods must be called on the node's thread.
  */
 public final class JobNode implements Service<JobMessage, JobNode.Signal> {
-    private static final Logger log = LoggerFactory.getLogger(JobNode.class);
+    private static final Logger log = SafeLogger.of(JobNode.class);
 
     /** The number of ticks per heartbeat timeout. */
     private static final int TICKS_PER_TIMEOUT = 16;
@@ -544,7 +545,9 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
     private List<Problem> findings() {
         var isolation = deployment.isolation(supervisor);
         if (isolation.isPresent()) {
-            return Stream.concat(isolation.stream(), health.problems().stream()).toList();
+            return Stream.concat(isolation.stream(), health.problems().stream())
+                    .map(LogText::problem)
+                    .toList();
         }
         var notices = new ArrayList<>(coordinator.findings());
         state.stoppedBy().flatMap(UnreadableSnapshot::findingIn).ifPresent(notices::add);
@@ -563,7 +566,7 @@ public final class JobNode implements Service<JobMessage, JobNode.Signal> {
         notices.addAll(monitor.notices());
         settings.watcher().recentFailure().ifPresent(notices::add);
         settings.watcher().completionNotice().ifPresent(notices::add);
-        return List.copyOf(notices);
+        return LogText.problems(notices);
     }
 
     /** Returns the status of each source over all workers. A node that is cut off knows only its own worker. */

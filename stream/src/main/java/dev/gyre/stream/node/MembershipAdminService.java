@@ -10,6 +10,7 @@ import dev.gyre.core.Problem;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftStatus;
 import dev.gyre.raft.core.Membership;
@@ -25,7 +26,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The service that answers {@link MembershipAdminMessage}s.
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * step is idempotent: a command that was interrupted is completed by repeating it.
  */
 public final class MembershipAdminService implements Service<MembershipAdminMessage, Runnable> {
-    private static final Logger log = LoggerFactory.getLogger(MembershipAdminService.class);
+    private static final Logger log = SafeLogger.of(MembershipAdminService.class);
 
     /** How long a step is retried. It may have to wait for an election or for another change. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(30);

@@ -1,6 +1,7 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.control.ControlState;
 import dev.gyre.stream.control.ProgramDescription;
 import dev.gyre.stream.graph.Plan;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The check that the nodes of a cluster share the folders of transactional file sinks. After a rescale or a recovery,
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * node time to mark a folder that was emptied.
  */
 final class OutputFolders {
-    private static final Logger log = LoggerFactory.getLogger(OutputFolders.class);
+    private static final Logger log = SafeLogger.of(OutputFolders.class);
 
     private final ProgramDescription program;
     private final ControlState state;

@@ -1,6 +1,7 @@
 package dev.gyre.stream.node;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.Source;
 import dev.gyre.stream.checkpoint.RestoredState;
 import dev.gyre.stream.control.ControlState;
@@ -26,7 +27,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The listing and opening of source partitions at one node. One worker of the job lists the partitions and reports
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * that listing includes those of the savepoint.
  */
 final class PartitionDiscovery {
-    private static final Logger log = LoggerFactory.getLogger(PartitionDiscovery.class);
+    private static final Logger log = SafeLogger.of(PartitionDiscovery.class);
 
     /** How soon a source is asked again that cannot list its partitions yet. */
     private static final long RETRY_NANOS = 50_000_000;

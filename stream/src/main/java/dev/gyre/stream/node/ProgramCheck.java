@@ -3,6 +3,7 @@ package dev.gyre.stream.node;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.checkpoint.Outcomes;
 import dev.gyre.stream.checkpoint.StoredSnapshot;
 import dev.gyre.stream.control.Announcement;
@@ -16,14 +17,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The comparison of a node's program, if it is not the job's, with the manifest of the last snapshot. The job switches
  * only to a program that has passed it. A new location of snapshots is tried first, again and again until it works.
  */
 final class ProgramCheck {
-    private static final Logger log = LoggerFactory.getLogger(ProgramCheck.class);
+    private static final Logger log = SafeLogger.of(ProgramCheck.class);
 
     /** The pause before a location that has failed is tried again. */
     private static final Duration RETRY_DELAY = Duration.ofSeconds(2);

@@ -2,6 +2,7 @@ package dev.gyre.stream.node;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.LogText;
 import dev.gyre.stream.checkpoint.UnreadableSnapshot;
 import dev.gyre.stream.control.Answer;
 import dev.gyre.stream.control.JobPhase;
@@ -43,6 +44,12 @@ public record StatusRecord(
         List<ProgramStatus> programs,
         List<Problem> findings)
         implements JobStatus {
+    /** Makes the texts safe to show, also those from a node of an earlier release. */
+    public StatusRecord {
+        notices = notices.stream().map(LogText::line).toList();
+        failure = failure.map(LogText::line);
+        findings = LogText.problems(findings);
+    }
 
     Answer.Standing standing() {
         return new Answer.Standing(request, phase, generation, version, workers, alive, operation, snapshot, notices);

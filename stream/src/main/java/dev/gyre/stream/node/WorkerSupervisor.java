@@ -3,6 +3,7 @@ package dev.gyre.stream.node;
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.Problem;
 import dev.gyre.core.Timer;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.checkpoint.DatabaseFiles;
@@ -50,7 +51,6 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The owner of a node's {@link Worker}. It turns the coordinator's decisions into calls on the worker, and the worker's
@@ -67,7 +67,7 @@ final class WorkerSupervisor implements FrameTransport.Receiver, Deployment.Work
     /** A restore that takes longer than this is mentioned in the status. */
     private static final Duration NOTABLE_RESTORE = Duration.ofSeconds(3);
 
-    private static final Logger log = LoggerFactory.getLogger(WorkerSupervisor.class);
+    private static final Logger log = SafeLogger.of(WorkerSupervisor.class);
 
     private final NodeContext<JobMessage, ?> node;
     private final JobNodeSettings settings;

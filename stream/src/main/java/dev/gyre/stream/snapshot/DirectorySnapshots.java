@@ -7,6 +7,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.host.DirectoryStorage;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.rows.DatabaseImage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -21,7 +22,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.IntSupplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Snapshot storage in a directory, with one file for each object. Applications select it with {@code withDataDir} or
@@ -43,7 +43,7 @@ import org.slf4j.LoggerFactory;
  */
 @Internal
 public final class DirectorySnapshots implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(DirectorySnapshots.class);
+    private static final Logger log = SafeLogger.of(DirectorySnapshots.class);
 
     private final Path folder;
     private final SnapshotFileSystem files;

@@ -1,5 +1,6 @@
 package dev.gyre.stream.snapshot;
 
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -9,7 +10,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.Map;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A registry of the temporary files that this JVM is writing, in any directory. This class is thread-safe.
@@ -22,7 +22,7 @@ final class FilesBeingWritten {
     /** The first writer of each file. A second writer fails later, and must not unregister the first. Also the lock. */
     private static final Map<Path, Object> OPEN = new HashMap<>();
 
-    private static final Logger log = LoggerFactory.getLogger(FilesBeingWritten.class);
+    private static final Logger log = SafeLogger.of(FilesBeingWritten.class);
 
     private FilesBeingWritten() {}
 

@@ -4,6 +4,7 @@ import dev.gyre.core.ErrorCode;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.snapshot.SnapshotStore.Stored;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -12,14 +13,13 @@ import java.util.concurrent.Callable;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The write of one object to a bucket. A small object takes a single request. A large one is uploaded in parts while it
  * is being written, so only a few parts are in memory. After the first failure, the remaining bytes are dropped.
  */
 final class MultipartWrite implements SnapshotStore.Writing {
-    private static final Logger log = LoggerFactory.getLogger(MultipartWrite.class);
+    private static final Logger log = SafeLogger.of(MultipartWrite.class);
 
     /** While this many parts are being uploaded, the writer is asked to wait. */
     private static final int MAX_PARTS_IN_FLIGHT = 2;

@@ -13,6 +13,7 @@ import dev.gyre.core.Role;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.Service;
 import dev.gyre.core.Storage;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.raft.RaftEvent;
 import dev.gyre.raft.RaftGroups;
 import dev.gyre.raft.RaftOptions;
@@ -28,7 +29,6 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A snapshot store that the nodes of a job replicate in a Raft group of their own, so that a cluster needs no external
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * <p>All methods must be called on the node's thread.
  */
 public final class ReplicatedSnapshots implements SnapshotStore {
-    private static final Logger log = LoggerFactory.getLogger(ReplicatedSnapshots.class);
+    private static final Logger log = SafeLogger.of(ReplicatedSnapshots.class);
 
     private static final String GROUP = "snapshots";
 

@@ -1,19 +1,19 @@
 package dev.gyre.stream.stage;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PendingOutput;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkFinding;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A sink writer whose failures carry the sink's name, so that they count against the restart limit like those of
  * functions.
  */
 record NamedSinkWriter(String sink, Sink.Writer<Object> writer) implements Sink.Writer<Object> {
-    private static final Logger log = LoggerFactory.getLogger(NamedSinkWriter.class);
+    private static final Logger log = SafeLogger.of(NamedSinkWriter.class);
 
     @Override
     public void write(Object value, long time) {

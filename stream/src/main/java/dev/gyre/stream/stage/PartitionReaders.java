@@ -1,6 +1,7 @@
 package dev.gyre.stream.stage;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.Lag;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.Polled;
@@ -19,7 +20,6 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The partitions of one source that a worker reads. They are polled round-robin, one batch each. The final positions of
@@ -37,7 +37,7 @@ public final class PartitionReaders {
     /** The most warnings of finished partitions that are kept. A job may finish thousands of files a day. */
     private static final int MAX_FINAL_WARNINGS = 100;
 
-    private static final Logger log = LoggerFactory.getLogger(PartitionReaders.class);
+    private static final Logger log = SafeLogger.of(PartitionReaders.class);
 
     private final String name;
     private final Source<Object> source;

@@ -1,7 +1,7 @@
 package dev.gyre.stream.state;
 
+import dev.gyre.core.log.SafeLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs a warning when the hashes of keys collide. A table with such keys is correct but slow, since every lookup has to
@@ -22,7 +22,7 @@ public final class CollisionWarning {
      */
     private static final ThreadLocal<String> OPERATORS = ThreadLocal.withInitial(() -> "an operator");
 
-    private static final Logger log = LoggerFactory.getLogger(CollisionWarning.class);
+    private static final Logger log = SafeLogger.of(CollisionWarning.class);
 
     private CollisionWarning() {}
 

@@ -1,5 +1,7 @@
 package dev.gyre.stream.state;
 
+import dev.gyre.core.log.LogText;
+
 /**
  * Formats user values for logs and error messages: on one line, with limited length, and even if {@code toString}
  * throws.
@@ -27,19 +29,6 @@ public final class DisplayText {
             return "a " + value.getClass().getSimpleName() + " whose toString() throws "
                     + e.getClass().getName();
         }
-        var shown = new StringBuilder();
-        for (int i = 0; i < text.length() && shown.length() < maxCharacters; i++) {
-            char next = text.charAt(i);
-            switch (next) {
-                case '\n' -> shown.append("\\n");
-                case '\r' -> shown.append("\\r");
-                case '\t' -> shown.append("\\t");
-                default -> {
-                    boolean isPlain = !Character.isISOControl(next) && Character.getType(next) != Character.FORMAT;
-                    shown.append(isPlain ? String.valueOf(next) : String.format("\\u%04x", (int) next));
-                }
-            }
-        }
-        return shown.length() < maxCharacters ? shown.toString() : shown.substring(0, maxCharacters) + "...";
+        return LogText.abridge(text, maxCharacters);
     }
 }

@@ -2,17 +2,17 @@ package dev.gyre.stream.transport;
 
 import dev.gyre.core.NodeContext;
 import dev.gyre.core.link.LinkMessage;
+import dev.gyre.core.log.SafeLogger;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A frame transport that sends each frame as one message. It relies on the host for reliability and order, and so has
  * no state. Frames of earlier generations are left for the receiver to drop.
  */
 final class DirectTransport implements FrameTransport {
-    private static final Logger log = LoggerFactory.getLogger(DirectTransport.class);
+    private static final Logger log = SafeLogger.of(DirectTransport.class);
 
     private final NodeContext<?, ?> node;
     private final Sender sender;

@@ -17,6 +17,7 @@ import dev.gyre.core.link.PayloadCodec;
 import dev.gyre.core.link.Payloads;
 import dev.gyre.core.link.Sent;
 import dev.gyre.core.link.Stamp;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.exchange.Records;
 import dev.gyre.stream.operator.ExchangeOutlet;
 import dev.gyre.stream.state.NonInlinedCall;
@@ -29,7 +30,6 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A frame transport over {@link Links}, which add retransmission, ordering and flow control to an unreliable network.
@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  * version would reject frames that were sent before a marker and are still in flight.
  */
 final class LinkTransport implements FrameTransport {
-    private static final Logger log = LoggerFactory.getLogger(LinkTransport.class);
+    private static final Logger log = SafeLogger.of(LinkTransport.class);
 
     /** The channel for frames that belong to no edge, which keeps them in order. */
     private static final String CONTROL = "c";

@@ -1,6 +1,7 @@
 package dev.gyre.stream.worker;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.EventTime;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.operator.AbstractWatermarkGenerator;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The notices of operators for the job's status, such as dropped records and partitions that hold back the watermark.
@@ -24,7 +24,7 @@ public final class OperatorNotices {
     /** How long a partition that holds back the watermark must be silent before it is reported. */
     private static final Duration REPORTED_SILENCE = Duration.ofSeconds(5);
 
-    private static final Logger log = LoggerFactory.getLogger(OperatorNotices.class);
+    private static final Logger log = SafeLogger.of(OperatorNotices.class);
 
     private final String node;
     private final int workerId;

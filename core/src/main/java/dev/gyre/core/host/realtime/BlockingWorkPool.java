@@ -5,11 +5,11 @@ import dev.gyre.core.NodeProblem;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
 import dev.gyre.core.RpcError;
+import dev.gyre.core.log.SafeLogger;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The threads that run a node's {@linkplain dev.gyre.core.NodeContext#background background work}. Used on the node's
@@ -22,7 +22,7 @@ final class BlockingWorkPool {
     /** Work that responds to interrupts does so well within this time. */
     private static final long INTERRUPT_TIMEOUT_MILLIS = 1000;
 
-    private static final Logger log = LoggerFactory.getLogger(BlockingWorkPool.class);
+    private static final Logger log = SafeLogger.of(BlockingWorkPool.class);
 
     private final String nodeId;
     private final BackgroundExecutor threads;

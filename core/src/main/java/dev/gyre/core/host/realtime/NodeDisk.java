@@ -7,10 +7,10 @@ import dev.gyre.core.Storage;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.StorageFile;
 import dev.gyre.core.health.Watch;
+import dev.gyre.core.log.SafeLogger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The storage of one incarnation of a node, and the threads that perform its syncs and long file operations. Used on
@@ -23,7 +23,7 @@ final class NodeDisk implements AutoCloseable {
      */
     private static final int WORK_THREADS = 4;
 
-    private static final Logger log = LoggerFactory.getLogger(NodeDisk.class);
+    private static final Logger log = SafeLogger.of(NodeDisk.class);
 
     private final String nodeId;
     private final StorageOpener opener;

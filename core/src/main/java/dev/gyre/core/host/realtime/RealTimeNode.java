@@ -10,6 +10,7 @@ import dev.gyre.core.Storage;
 import dev.gyre.core.StorageFile;
 import dev.gyre.core.codec.PayloadTypes;
 import dev.gyre.core.health.HealthSource;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.core.loop.HostPort;
 import dev.gyre.core.loop.NodeLoop;
 import java.time.Duration;
@@ -22,7 +23,6 @@ import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One incarnation of a node that runs in real time, independently of how its messages are transported.
@@ -65,7 +65,7 @@ public final class RealTimeNode implements AutoCloseable {
     /** All nodes of a process have the same clock. */
     private static final long ORIGIN_NANOS = System.nanoTime();
 
-    private static final Logger log = LoggerFactory.getLogger(RealTimeNode.class);
+    private static final Logger log = SafeLogger.of(RealTimeNode.class);
 
     /**
      * The configuration of a node.
