@@ -69,6 +69,13 @@ module dev.gyre.core {
             dev.gyre.net;
     exports dev.gyre.core.inspection to
             dev.gyre.workloads;
+    exports dev.gyre.core.log to
+            dev.gyre.admin,
+            dev.gyre.maelstrom,
+            dev.gyre.net,
+            dev.gyre.raft,
+            dev.gyre.replica,
+            dev.gyre.stream;
     exports dev.gyre.core.loop to
             dev.gyre.admin,
             dev.gyre.net,
