@@ -2,6 +2,7 @@ package dev.gyre.admin;
 
 import dev.gyre.core.RpcError;
 import dev.gyre.core.host.Flags;
+import dev.gyre.core.log.LogText;
 import dev.gyre.core.security.ClientCredentials;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -270,10 +271,10 @@ public final class AdminCli {
             call.action().run(call.invocation());
             return 0;
         } catch (IllegalArgumentException e) {
-            err.println("error: " + e.getMessage());
+            err.println(LogText.line("error: " + e.getMessage()));
             return EXIT_MISUSE;
         } catch (IOException e) {
-            err.println("error: " + describe(e));
+            err.println(LogText.line("error: " + describe(e)));
             return EXIT_FAILED;
         } catch (RpcError e) {
             err.println((e.isDefinite() ? "error: " : "outcome unknown, the request may or may not have taken effect: ")

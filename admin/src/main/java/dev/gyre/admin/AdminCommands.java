@@ -98,7 +98,7 @@ final class AdminCommands {
                 .findFirst();
         var progress = new ProgressLines(run.err(), "waiting for " + node + " to catch up");
         try (var admin = run.admin(run.cluster())) {
-            run.out().println(String.join(" ", admin.addMember(node, address)));
+            run.print(String.join(" ", admin.addMember(node, address)));
         } finally {
             progress.close();
         }
@@ -106,13 +106,13 @@ final class AdminCommands {
 
     static void removeNode(Invocation run) {
         try (var admin = run.admin(run.cluster())) {
-            run.out().println(String.join(" ", admin.removeMember(run.operands().getFirst())));
+            run.print(String.join(" ", admin.removeMember(run.operands().getFirst())));
         }
     }
 
     static void transfer(Invocation run) {
         try (var admin = run.admin(run.cluster())) {
-            run.out().println(admin.transferLeadership(run.operands().getFirst()));
+            run.print(admin.transferLeadership(run.operands().getFirst()));
         }
     }
 
@@ -120,7 +120,7 @@ final class AdminCommands {
         var node = run.operands().getFirst();
         try (var admin = run.admin(run.cluster())) {
             admin.drain(node);
-            run.out().println(node + " is drained");
+            run.print(node + " is drained");
         }
     }
 
@@ -128,7 +128,7 @@ final class AdminCommands {
         var node = run.operands().getFirst();
         try (var admin = run.admin(run.cluster())) {
             admin.undrain(node);
-            run.out().println(node + " may lead again");
+            run.print(node + " may lead again");
         }
     }
 
@@ -143,7 +143,7 @@ final class AdminCommands {
         try (var admin = run.admin(run.cluster());
                 var progress = new ProgressLines(run.err(), "restoring")) {
             long index = admin.restore(Path.of(run.operands().getFirst()), progress);
-            run.out().println("restored at index " + index);
+            run.print("restored at index " + index);
         }
     }
 
@@ -151,13 +151,13 @@ final class AdminCommands {
         try (var admin = run.admin(run.cluster());
                 var progress = new ProgressLines(run.err(), "importing")) {
             long index = admin.importBackup(Path.of(run.operands().getFirst()), progress);
-            run.out().println("imported at index " + index);
+            run.print("imported at index " + index);
         }
     }
 
     static void abortRestore(Invocation run) {
         try (var admin = run.admin(run.cluster())) {
-            run.out().println(admin.abortRestore() ? "the restore is aborted" : "no restore is in progress");
+            run.print(admin.abortRestore() ? "the restore is aborted" : "no restore is in progress");
         }
     }
 
@@ -169,7 +169,7 @@ final class AdminCommands {
         }
         try (var admin = run.admin(run.cluster())) {
             admin.refuse(Long.parseLong(operand));
-            run.out().println("refused the command in entry " + operand);
+            run.print("refused the command in entry " + operand);
         }
     }
 }

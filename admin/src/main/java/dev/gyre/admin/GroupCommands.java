@@ -36,7 +36,7 @@ final class GroupCommands {
                             .put("state", stateOf(group));
                     group.members().all().forEach(one.putArray("nodes")::add);
                 }
-                run.out().println(all.toPrettyString());
+                run.print(all);
                 return;
             }
             var alike = new TreeMap<String, List<String>>();
@@ -48,7 +48,7 @@ final class GroupCommands {
             }
             print(alike, run);
             if (groups.isEmpty()) {
-                run.out().println("there are no further groups");
+                run.print("there are no further groups");
             }
         }
     }
@@ -64,14 +64,14 @@ final class GroupCommands {
         var founders = words.size() > 2 ? words.get(2).split(",", -1) : new String[0];
         try (var admin = run.admin(run.cluster())) {
             boolean isNew = admin.createGroup(words.getFirst(), words.get(1), founders);
-            run.out().println(words.getFirst() + (isNew ? " is created" : " exists"));
+            run.print(words.getFirst() + (isNew ? " is created" : " exists"));
         }
     }
 
     static void drop(Invocation run) {
         var name = run.operands().getFirst();
         try (var admin = run.admin(run.cluster())) {
-            run.out().println(name + (admin.dropGroup(name) ? " is dropped" : " does not exist"));
+            run.print(name + (admin.dropGroup(name) ? " is dropped" : " does not exist"));
         }
     }
 
@@ -163,16 +163,16 @@ final class GroupCommands {
                     .add(name);
         });
         if (run.isJson()) {
-            run.out().println(all.toPrettyString());
+            run.print(all);
         } else {
             print(alike, run);
-            examples.values().forEach(run.out()::println);
+            examples.values().forEach(run::print);
         }
     }
 
     private static void print(SortedMap<String, List<String>> alike, Invocation run) {
-        alike.forEach((text, names) -> run.out()
-                .println(names.size() + (names.size() == 1 ? " group " : " groups ") + text + ": "
+        alike.forEach((text, names) ->
+                run.print(names.size() + (names.size() == 1 ? " group " : " groups ") + text + ": "
                         + String.join(" ", names.subList(0, Math.min(names.size(), NAMES_MAX)))
                         + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "")));
     }

@@ -1,5 +1,7 @@
 package dev.gyre.admin;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.gyre.core.log.LogText;
 import java.io.PrintStream;
 import java.util.List;
 
@@ -42,6 +44,16 @@ public final class Invocation {
     /** Returns the stream for the command's result. */
     public PrintStream out() {
         return out;
+    }
+
+    /** Prints a line of the result, which may quote a server. */
+    void print(String line) {
+        out.println(LogText.line(line));
+    }
+
+    /** Prints the result as JSON. */
+    void print(JsonNode json) {
+        out.println(LogText.document(json.toPrettyString()));
     }
 
     PrintStream err() {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.json.JsonRecords;
+import dev.gyre.core.log.LogText;
 import dev.gyre.raft.admin.GroupRequest.ReportOk;
 import dev.gyre.raft.replicated.Admin;
 import dev.gyre.raft.replicated.Maintenance;
@@ -46,17 +47,17 @@ final class StatusReport {
 
     private StatusReport() {}
 
-    /** Returns the text of a problem, followed by its code if it has one. */
+    /** Returns the text of a problem, followed by its code if it has one, as one line that is safe to print. */
     static String describe(Problem problem) {
-        return problem.code().equals(Problem.UNCLASSIFIED) ? problem.text() : problem.toString();
+        return LogText.line(problem.code().equals(Problem.UNCLASSIFIED) ? problem.text() : problem.toString());
     }
 
     /** Prints a line for each node, followed by its problems. */
     static void printLines(List<Answer> answers, PrintStream out) {
         for (var answer : answers) {
-            out.println(answer.address() + "  "
+            out.println(LogText.line(answer.address() + "  "
                     + answer.ok().map(StatusReport::summary).orElseGet(() -> describe(answer.error()))
-                    + answer.liveness().map(StatusReport::remarks).orElse(""));
+                    + answer.liveness().map(StatusReport::remarks).orElse("")));
             if (answer.ok().isPresent()) {
                 answer.findings().forEach(problem -> out.println("  problem: " + describe(problem)));
             }
@@ -98,7 +99,7 @@ final class StatusReport {
             answer.liveness().ifPresent(liveness -> one.setAll(maintenanceRecords.toTree(liveness)));
             one.remove("type");
         }
-        out.println(all.toPrettyString());
+        out.println(LogText.document(all.toPrettyString()));
     }
 
     /** Prints a table of the members, with the answer of each. */
@@ -112,14 +113,14 @@ final class StatusReport {
             var row = new ArrayList<>(
                     List.of(member.node(), member.address().orElse("-"), member.voter() ? "yes" : "no"));
             row.addAll(answer.ok().map(StatusReport::cells).orElse(List.of("unknown", "-", "-", "-", "-")));
-            rows.add(row);
+            rows.add(row.stream().map(LogText::of).toList());
             answer.findings().forEach(problem -> notes.add(member.node() + ": " + describe(problem)));
             if (answer.liveness().filter(Maintenance.LivenessOk::draining).isPresent()) {
                 notes.add(member.node() + ": draining, so it avoids becoming the leader");
             }
         }
         rows.forEach(row -> out.println(padded(row, rows)));
-        notes.forEach(out::println);
+        notes.forEach(note -> out.println(LogText.line(note)));
     }
 
     private static List<String> cells(Admin.StatusOk status) {

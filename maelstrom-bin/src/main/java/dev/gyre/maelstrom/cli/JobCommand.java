@@ -8,6 +8,7 @@ import dev.gyre.core.Outcome;
 import dev.gyre.core.Problem;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.host.Flags;
+import dev.gyre.core.log.LogText;
 import dev.gyre.core.security.ClientCredentials;
 import dev.gyre.stream.api.CompatibilityReport;
 import dev.gyre.stream.control.Answer;
@@ -174,12 +175,12 @@ public final class JobCommand {
     }
 
     private int usage(@Nullable String problem) {
-        console.note("job: " + problem);
+        console.note(LogText.line("job: " + problem));
         return USAGE;
     }
 
     private int failed(@Nullable String problem) {
-        console.note("job: " + problem);
+        console.note(LogText.line("job: " + problem));
         return FAILED;
     }
 
@@ -293,7 +294,7 @@ public final class JobCommand {
         return askCluster(
                 Json.body("list_nodes"),
                 reply -> reply.path("groups")
-                        .forEach(group -> console.print(group.path("group").asText() + ": voters "
+                        .forEach(group -> printLine(group.path("group").asText() + ": voters "
                                 + names(group.path("voters")) + "; spares " + names(group.path("spares")))));
     }
 
@@ -312,7 +313,7 @@ public final class JobCommand {
         var message = Json.body("add_node").put("node", node);
         return askCluster(
                 address == null ? message : message.put("address", address),
-                reply -> console.print("done: " + node + " is a member"));
+                reply -> printLine("done: " + node + " is a member"));
     }
 
     @Command(
@@ -321,13 +322,13 @@ public final class JobCommand {
             mixinStandardHelpOptions = true)
     int removeNode(@Parameters(paramLabel = "ID", description = "The id of the node.") String node) {
         return askCluster(
-                Json.body("remove_node").put("node", node), reply -> console.print("done: " + node + " is removed"));
+                Json.body("remove_node").put("node", node), reply -> printLine("done: " + node + " is removed"));
     }
 
     private int askCluster(ObjectNode message, Consumer<JsonNode> printer) {
         var outcome = client().askCluster(message, NodeHandle.TIMEOUT).join();
         if (isJson) {
-            console.print(
+            printDocument(
                     switch (outcome) {
                         case Outcome.Ok<JsonNode>(var reply) -> reply.toString();
                         case Outcome.Failed<JsonNode>(var error) ->
@@ -379,7 +380,7 @@ public final class JobCommand {
             throw new UsageError("graph does not support --json; it prints text, or SVG with --svg");
         }
         var reply = request(client(), JobRoute.get(isDrawing ? "/graph.svg" : "/graph"));
-        console.print(Replies.text(reply).orThrow().stripTrailing());
+        printDocument(Replies.text(reply).orThrow().stripTrailing());
         return DONE;
     }
 
@@ -436,7 +437,7 @@ public final class JobCommand {
         return print(request(client(), JobRoute.of(query)), reply -> {
             var answer = (QueryMessage.JobQueryOk) Replies.query(reply).orThrow();
             line("snapshot", String.valueOf(answer.snapshot()));
-            line(answer.kind(), Objects.toString(answer.value(), "none"));
+            console.print(LogText.escape(row(answer.kind(), Objects.toString(answer.value(), "none")))); // in full
             return DONE;
         });
     }
@@ -483,7 +484,7 @@ public final class JobCommand {
             throws IOException {
         var report = new JobProgram(program, arguments == null ? List.of() : arguments)
                 .check(savepoint, UserClassPath.of(classPath == null ? List.of() : classPath));
-        console.print(isJson ? json(report) : report.toString());
+        printDocument(isJson ? json(report) : report.toString());
         return report.isCompatible() ? DONE : FAILED;
     }
 
@@ -558,7 +559,7 @@ public final class JobCommand {
         if (!isJson) {
             return printer.applyAsInt(reply);
         }
-        console.print(reply.body().strip());
+        printDocument(reply.body().strip());
         return reply.status() == RouteReply.OK ? DONE : FAILED;
     }
 
@@ -570,7 +571,7 @@ public final class JobCommand {
     private int report(JobMessage.Answered answered) {
         return switch (answered.answer()) {
             case Answer.Done done -> {
-                console.print("done: " + done.detail());
+                printLine("done: " + done.detail());
                 yield DONE;
             }
             case Answer.Refused refused ->
@@ -601,7 +602,20 @@ public final class JobCommand {
     }
 
     private void line(String name, String value) {
-        console.print(String.format(Locale.ROOT, "%-12s%s", name, value));
+        printLine(row(name, value));
+    }
+
+    private static String row(String name, String value) {
+        return String.format(Locale.ROOT, "%-12s%s", name, value);
+    }
+
+    /** Prints a line that may quote the server, which need not have escaped it. */
+    private void printLine(String text) {
+        console.print(LogText.line(text));
+    }
+
+    private void printDocument(String text) {
+        console.print(LogText.document(text));
     }
 
     private static String words(List<?> items) {

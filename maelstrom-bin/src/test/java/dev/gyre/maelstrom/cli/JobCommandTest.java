@@ -2,6 +2,8 @@ package dev.gyre.maelstrom.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.sun.net.httpserver.HttpServer;
 import dev.gyre.stream.Job;
 import dev.gyre.stream.LocalJob;
@@ -11,7 +13,10 @@ import dev.gyre.stream.api.Source;
 import dev.gyre.stream.http.JobServer;
 import dev.gyre.stream.io.Sinks;
 import dev.gyre.testsupport.FreePorts;
+import dev.gyre.testsupport.HostileText;
+import dev.gyre.testsupport.Seeds;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,12 +25,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the {@code job} command against a small running job. */
 @Timeout(60)
@@ -241,5 +248,33 @@ class JobCommandTest {
             assertThat(job(command + " --help")).isZero();
             assertThat(out()).contains("--at", "--json");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"status", "status --json", "graph"})
+    void textOfAServerCannotControlTheTerminal(String command) throws IOException {
+        assertThat(job("status --json")).isZero();
+        var mapper = new ObjectMapper();
+        var text = HostileText.of(new Random(Seeds.fixed()), 1_000);
+        var body = mapper.writeValueAsString(((ObjectNode) mapper.readTree(out())).put("operation", text))
+                .getBytes(StandardCharsets.UTF_8);
+        var older = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        older.createContext("/", exchange -> {
+            try (exchange) {
+                exchange.getResponseHeaders().set("Content-Type", "application/json");
+                exchange.sendResponseHeaders(200, body.length);
+                exchange.getResponseBody().write(body);
+            }
+        });
+        older.start();
+        try {
+            assertThat(run(Optional.of("http://localhost:" + older.getAddress().getPort()), command))
+                    .isZero();
+        } finally {
+            older.stop(0);
+        }
+
+        assertThat(out()).contains(HostileText.FORGED);
+        assertThat(HostileText.isHarmless(out())).isTrue();
     }
 }
