@@ -26,7 +26,7 @@ class ExposureTest {
     private static Job job(Consumer<String> action) {
         return Job.named(
                 "words",
-                flow -> flow.source("words", Sources.of(List.of("a"))).sink("out", Sinks.forEach(action::accept)));
+                flow -> flow.source("words", Sources.of(List.of("a"))).sink("out", Sinks.forEach(action)));
     }
 
     /** Serves a job without authentication. */
