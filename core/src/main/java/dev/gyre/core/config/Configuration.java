@@ -4,6 +4,7 @@ import dev.gyre.core.ServiceFactory;
 import dev.gyre.core.config.Given.Source;
 import dev.gyre.core.config.Setting.Reader;
 import dev.gyre.core.config.Setting.Scope;
+import dev.gyre.core.log.LogText;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
@@ -31,7 +33,7 @@ public final class Configuration {
         SERVER,
         /**
          * One of the nodes of an application. A malformed flag is refused only if it concerns security, and variables are
-         * only reported.
+         * not read.
          */
         EMBEDDED,
         /** A process that runs a local job. */
@@ -41,9 +43,16 @@ public final class Configuration {
     /** Matches several words, one long word, or a long run of Base64. */
     private static final Pattern CONTENT = Pattern.compile("\\s|^[\\w+=-]{16,}$|[A-Za-z0-9+/]{64}");
 
+    /** Enough to recognize a key. The line of a file that is not a configuration may be much longer. */
+    private static final int SHOWN_KEY_CHARS = 60;
+
     private final Kind kind;
     private final List<String> words;
+    private final Map<String, String> variables;
+
+    /** The variables that are read as settings. */
     private final Map<String, String> environment;
+
     private final Set<String> declared;
     private final Set<String> listed = new HashSet<>();
     private final Map<Setting, Given> settings = new EnumMap<>(Setting.class);
@@ -64,12 +73,13 @@ public final class Configuration {
         this.kind = kind;
         this.isEmbedded = kind == Kind.EMBEDDED;
         this.words = List.copyOf(words);
+        this.variables = variables;
         this.environment = isEmbedded ? Map.of() : variables;
         this.declared = declared;
         listed.addAll(OwnFlags.listed(words, environment));
         if (isEmbedded) {
             listed.addAll(declared); // no flag is reserved for the host
-            warnOfVariables(variables);
+            warnOfVariables();
         }
         isNetwork = switch (kind) {
             case NODE ->
@@ -139,7 +149,7 @@ public final class Configuration {
         settings.forEach(this::refuseSecret);
         var ignored = new IgnoredSettings(settings.keySet(), ownFlags(), isNetwork, isEmbedded);
         var all = new ArrayList<>(warnings);
-        all.addAll(ignored.checkVariables(environment.keySet()));
+        all.addAll(ignored.checkVariables(environment));
         if (kind == Kind.SERVER || kind == Kind.LOCAL_JOB) {
             settings.forEach((setting, given) -> {
                 // The network host validates its other settings more exactly.
@@ -156,6 +166,26 @@ public final class Configuration {
             all.addAll(ignored.check(serviceArguments, environment));
         }
         return all;
+    }
+
+    /**
+     * Refuses to let a server start without a protection that a variable asks for, whether or not this kind of program reads
+     * variables.
+     *
+     * @param lacking the settings for security that the server has no value for, each with the method that would set it
+     * @throws IllegalArgumentException if a variable names one of them, or almost does
+     */
+    public void refuseVariablesFor(Map<Setting, String> lacking) {
+        new TreeMap<>(variables)
+                .forEach((name, value) -> IgnoredSettings.meantBy(name)
+                        .filter(meant -> lacking.containsKey(meant) && !listed.contains(meant.flag()))
+                        .filter(meant -> IgnoredSettings.asksForSecurity(name, value, meant))
+                        .ifPresent(meant -> {
+                            throw new IllegalArgumentException(
+                                    name + " is set, but this server does not read it, and would"
+                                            + " start without " + meant.key() + ". Call " + lacking.get(meant)
+                                            + " in the program, or unset the variable");
+                        }));
     }
 
     /** Returns a factory that gives {@code values} to the service, and {@linkplain #finish finishes} the configuration. */
@@ -179,7 +209,7 @@ public final class Configuration {
         new UnreadSettings(serviceArguments, listed, values, host).warnings().forEach(UnreadSettings::log);
         if (isPrinted) {
             System.err.println(
-                    "The settings of " + Values.printable(name) + ":\n" + String.join("\n", values.describe()));
+                    "The settings of " + LogText.escape(name) + ":\n" + String.join("\n", values.describe()));
         }
     }
 
@@ -189,7 +219,7 @@ public final class Configuration {
         return own;
     }
 
-    private void warnOfVariables(Map<String, String> variables) {
+    private void warnOfVariables() {
         for (var setting : Setting.all()) {
             if (variables.containsKey(setting.variable())
                     && Given.in(words, setting).isEmpty()) {
@@ -295,7 +325,8 @@ public final class Configuration {
         var keys = Setting.all().stream().map(Setting::key).toList();
         for (var entry : entries) {
             if (!keys.contains(entry.key())) {
-                throw new IllegalArgumentException(entry.where() + ": unknown setting \"" + printable(entry.key())
+                throw new IllegalArgumentException(entry.where() + ": unknown setting \""
+                        + LogText.abridge(entry.key(), SHOWN_KEY_CHARS)
                         + "\"; "
                         + Spelling.nearest(entry.key().replaceFirst("^GYRE_", ""), keys)
                                 .or(() -> Optional.of("job-" + entry.key()).filter(keys::contains))
@@ -312,10 +343,6 @@ public final class Configuration {
                 warnings.add(before.origin() + " is ignored, because " + entry.where() + " sets it again");
             }
         }
-    }
-
-    private static String printable(String key) {
-        return Values.printable(key.substring(0, Math.min(key.length(), 60)));
     }
 
     private void readEnvironment() {

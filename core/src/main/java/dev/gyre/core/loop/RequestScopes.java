@@ -9,6 +9,7 @@ import dev.gyre.core.Request;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.StorageException;
 import dev.gyre.core.inspection.Callbacks;
+import dev.gyre.core.log.LogText;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
