@@ -8,9 +8,21 @@ import dev.gyre.stream.connector.ReadAhead;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A source of the records of one {@link Envelope.Form}, which determines {@code T}. */
-record CaptureSource<T>(Capture capture, Envelope.Form form, ReadAhead readAhead) implements Source<T> {
+final class CaptureSource<T> implements Source<T> {
+    private final Capture capture;
+    private final Envelope.Form form;
+    private final ReadAhead readAhead;
+    private volatile @Nullable ChangeReader<T> lastReader;
+
+    CaptureSource(Capture capture, Envelope.Form form, ReadAhead readAhead) {
+        this.capture = capture;
+        this.form = form;
+        this.readAhead = readAhead;
+    }
+
     CaptureSource(Capture capture, Envelope.Form form) {
         this(capture, form, ReadAhead.ofBytes(ReadAhead.defaultBytes()));
     }
@@ -50,6 +62,13 @@ record CaptureSource<T>(Capture capture, Envelope.Form form, ReadAhead readAhead
         ChangeFetcher.checkTables(capture);
     }
 
+    /** {@inheritDoc} A reload starts from the current state of its table, and waits for a snapshot even in a job without periodic ones. */
+    @Override
+    public boolean hasUnsavedStart() {
+        var reader = lastReader;
+        return reader != null && reader.awaitsSnapshot();
+    }
+
     @Override
     public Map<String, String> snapshotIdentity() {
         return capture.identity();
@@ -57,7 +76,9 @@ record CaptureSource<T>(Capture capture, Envelope.Form form, ReadAhead readAhead
 
     @Override
     public Partition<T> open(String name, Optional<Object> position) {
-        return new ChangeReader<>(capture, form, position, readAhead);
+        var reader = new ChangeReader<T>(capture, form, position, readAhead);
+        lastReader = reader;
+        return reader;
     }
 
     @Override

@@ -146,7 +146,7 @@ final class Catalog {
         if (!schema.identity().equals(progress.schema().identity())) {
             var cause = "its primary key or its publication has changed, or it was created again: the job has read "
                     + progress.schema().identity() + ", and finds " + schema.identity();
-            // Under another key, a reload would delete each row after it has inserted it.
+            // The job's operators and sinks identify the rows by the columns of the old key.
             if (!capture.isReconciled() || !schema.hasKeyOf(progress.schema())) {
                 throw capture.fatalLoss(table.selection(), cause);
             }

@@ -185,13 +185,11 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
         }
     }
 
-    /** Has the kept rows emitted again if the program asks for that. */
+    /** Has the kept rows emitted again if the program or the position asks for that. */
     private void replay(Catalog catalog) {
         for (int i = 0; i < catalog.size(); i++) {
             var version = catalog.table(i).selection().replay();
-            var sender = catalog.sender(i)
-                    .filter(rows ->
-                            !version.isEmpty() && !version.equals(rows.kept().replay()));
+            var sender = catalog.sender(i).filter(rows -> rows.kept().needsReplay(version));
             if (sender.isPresent()) {
                 var replayed = feed.position().tables().get(i).replayed(version);
                 feed.add(

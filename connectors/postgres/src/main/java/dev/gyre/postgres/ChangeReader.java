@@ -67,6 +67,11 @@ final class ChangeReader<T> implements Source.Partition<T> {
         return Polled.MORE;
     }
 
+    /** Returns whether a reload waits for a snapshot of the job. Any thread may call this. */
+    boolean awaitsSnapshot() {
+        return feed.awaitsSnapshot;
+    }
+
     private boolean hasSteps() {
         return steps.hasNext() || !feed.queue.isEmpty();
     }

@@ -24,6 +24,9 @@ final class Feed {
     /** The position of the last committed snapshot, up to which the slot may advance. */
     volatile Position committed = Position.START;
 
+    /** Whether a reload waits for a snapshot of the job. */
+    volatile boolean awaitsSnapshot;
+
     /** Where the server's log ended when it was last asked, or 0 if that is not known. */
     volatile long endLsn;
 

@@ -5,8 +5,11 @@ import dev.gyre.stream.connector.BackgroundThread;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.postgresql.PGConnection;
 import org.postgresql.copy.CopyOut;
@@ -16,6 +19,12 @@ import org.postgresql.copy.CopyOut;
  *
  * <p>A statement such as {@code ALTER TABLE} waits for the lock of the load, and all other users of the table wait behind that
  * statement. A part therefore ends as soon as it blocks another session.
+ *
+ * <p>A reload emits its deletions before its other differences. A {@link Reconciler} identifies a row by the text of its key,
+ * whereas a sink may take two texts for one key, so a later deletion could remove the row that has replaced the deleted one.
+ * Each part therefore reads its keys first, has the reconciler delete the rows that are missing, and then reads its rows in
+ * the same snapshot of the database. In between it waits for a snapshot of the job, because only a barrier orders records that
+ * pass through different workers.
  */
 final class InitialLoad {
     /** The time between two checks of the server, and so about the longest for which the load blocks a session. */
@@ -76,19 +85,19 @@ final class InitialLoad {
         long horizon = flushLog(self);
 
         var from = feed.position().tables().get(index);
+        if (from.hasEarlierLoad()
+                && !(deleteMissing(connection, index, horizon, pid, self) && awaitSnapshot(pid, self))) {
+            return;
+        }
         var names =
                 table.neededColumns().stream().map(CapturedTable.Column::name).toList();
         var binder = new RowBinder(capture, table, Schema.Former.NONE, catalog.sender(index), names);
-        var rows = copy(connection, table, from.parts());
-        while (awaitRoom(pid, self)) {
+        var rows = copy(connection, table, table.neededColumns(), from.parts());
+        while (await(feed::hasRoom, pid, self)) {
             var line = rows.readFromCopy();
             if (line == null) {
                 var complete = from.with(new Progress.Part(snapshot, List.of()), horizon);
-                feed.add(feed.position().with(index, complete, horizon), 0, step -> {
-                    if (from.hasEarlierLoad()) {
-                        catalog.sender(index).orElseThrow().toAll(RowEvent.Kind.SWEEP, step);
-                    }
-                });
+                feed.moveTo(feed.position().with(index, complete, horizon));
                 return;
             }
             var row = CopyText.values(line, names.size());
@@ -97,6 +106,47 @@ final class InitialLoad {
                     feed.position().with(index, progress, horizon),
                     line.length,
                     step -> binder.convert(null, row, false, step));
+        }
+    }
+
+    /** Has the kept rows deleted that are neither loaded nor in the rest of the table. Returns false if the load must stop. */
+    private boolean deleteMissing(Connection connection, int index, long horizon, String pid, BackgroundThread self)
+            throws SQLException, InterruptedException {
+        var table = catalog.table(index);
+        var sender = catalog.sender(index).orElseThrow();
+        var progress = feed.position().tables().get(index);
+        var columns = table.key().columns();
+        feed.add(feed.position(), 0, step -> sender.toAll(RowEvent.Kind.UNMARK, step));
+        var keys = copy(connection, table, columns, progress.parts());
+        while (await(feed::hasRoom, pid, self)) {
+            var line = keys.readFromCopy();
+            if (line == null) {
+                feed.add(
+                        feed.position().with(index, progress, horizon),
+                        0,
+                        step -> sender.toAll(RowEvent.Kind.SWEEP, step));
+                return true;
+            }
+            var key = new ArrayList<String>(columns.size());
+            for (var text : CopyText.values(line, columns.size())) {
+                key.add(Objects.requireNonNull(text));
+            }
+            feed.add(feed.position(), line.length, step -> sender.toRow(RowEvent.Kind.MARK, key, List.of(), step));
+        }
+        return false;
+    }
+
+    /**
+     * Waits until the job has committed the current position, which no earlier step has, because it needs the horizon of this
+     * part. Returns false if the load must stop.
+     */
+    private boolean awaitSnapshot(String pid, BackgroundThread self) throws SQLException, InterruptedException {
+        feed.flush();
+        feed.awaitsSnapshot = true;
+        try {
+            return await(() -> feed.committed.equals(feed.position()), pid, self);
+        } finally {
+            feed.awaitsSnapshot = false;
         }
     }
 
@@ -139,11 +189,11 @@ final class InitialLoad {
     }
 
     /** Requests the rows after {@code loaded}. The driver holds one at a time, whereas a cursor fetches many of any size. */
-    private static CopyOut copy(Connection connection, CapturedTable table, List<Progress.Part> loaded)
+    private static CopyOut copy(
+            Connection connection, CapturedTable table, List<CapturedTable.Column> selected, List<Progress.Part> loaded)
             throws SQLException {
         Sql.run(connection, "SET LOCAL enable_sort = off; SET LOCAL max_parallel_workers_per_gather = 0");
-        var columns =
-                table.neededColumns().stream().map(CapturedTable.Column::quoted).collect(Collectors.joining(", "));
+        var columns = selected.stream().map(CapturedTable.Column::quoted).collect(Collectors.joining(", "));
         var rest = loaded.isEmpty()
                 ? ""
                 : " WHERE "
@@ -154,10 +204,11 @@ final class InitialLoad {
         return connection.unwrap(PGConnection.class).getCopyAPI().copyOut("COPY (" + query + ") TO STDOUT");
     }
 
-    /** Waits until the feed has room for a row. Returns false if the load, whose server process is {@code pid}, must stop. */
-    private boolean awaitRoom(String pid, BackgroundThread self) throws SQLException, InterruptedException {
+    /** Waits for a condition. Returns false if the load, whose server process is {@code pid}, must stop. */
+    private boolean await(BooleanSupplier condition, String pid, BackgroundThread self)
+            throws SQLException, InterruptedException {
         while (!self.isClosed() && !isBlocking(pid)) {
-            if (feed.hasRoom()) {
+            if (condition.getAsBoolean()) {
                 return true;
             }
             self.pause(PAUSE);

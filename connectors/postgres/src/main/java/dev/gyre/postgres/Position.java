@@ -20,6 +20,13 @@ record Position(History history, long lsn, long needed, List<Progress> tables) {
     static final Position START = new Position(new History("", 0, 0), 0, 0, List.of());
 
     private static final String FORMAT = "postgres 2";
+
+    /**
+     * The format during a reload, which has the same JSON. A reload that is stored in {@link #FORMAT} has not emitted its
+     * deletions first, so these may undo its insertions, and a replay must follow it.
+     */
+    private static final String RELOAD_FORMAT = "postgres 3";
+
     private static final JsonRecords<Position> JSON = JsonRecords.of(Position.class);
 
     private static final String FIRST_FORMAT = "postgres 1";
@@ -88,7 +95,8 @@ record Position(History history, long lsn, long needed, List<Progress> tables) {
      */
     Object stored(long numbered) {
         var json = new String(JSON.encode(isStart() ? START : this), StandardCharsets.UTF_8);
-        return numbered == 0 ? List.of(FORMAT, json) : List.of(FORMAT, json, numbered);
+        var format = tables.stream().anyMatch(Progress::isReloading) ? RELOAD_FORMAT : FORMAT;
+        return numbered == 0 ? List.of(format, json) : List.of(format, json, numbered);
     }
 
     /** Returns the count with which a position was {@linkplain #stored stored}. */
@@ -97,8 +105,11 @@ record Position(History history, long lsn, long needed, List<Progress> tables) {
     }
 
     static Position parse(Object stored) {
-        if (stored instanceof List<?> all && (all.size() == 2 || all.size() == 3) && FORMAT.equals(all.get(0))) {
-            return JSON.decode(((String) all.get(1)).getBytes(StandardCharsets.UTF_8));
+        if (stored instanceof List<?> all
+                && (all.size() == 2 || all.size() == 3)
+                && (FORMAT.equals(all.get(0)) || RELOAD_FORMAT.equals(all.get(0)))) {
+            var position = JSON.decode(((String) all.get(1)).getBytes(StandardCharsets.UTF_8));
+            return FORMAT.equals(all.get(0)) ? position.withReplayAfterReloads() : position;
         }
         if (stored instanceof List<?> all
                 && all.size() == 6
@@ -127,6 +138,12 @@ record Position(History history, long lsn, long needed, List<Progress> tables) {
                 "changes",
                 "cannot resume from the position " + stored
                         + ", which another kind of source or a later release has stored");
+    }
+
+    private Position withReplayAfterReloads() {
+        return with(tables.stream()
+                .map(table -> table.isReloading() ? table.replayed(Progress.Kept.REPLAY_DUE) : table)
+                .toList());
     }
 
     private static Progress.Part parsePart(List<?> stored) {

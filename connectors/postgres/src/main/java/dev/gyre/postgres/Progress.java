@@ -22,9 +22,17 @@ record Progress(Schema schema, long skip, List<Part> parts, long horizon, Option
      *
      * @param id their name in the state, which stays when the table is renamed or created again
      * @param load the number of the current load, from 0
-     * @param replay the last version for which they were replayed
+     * @param replay the last version for which they were replayed, or {@link #REPLAY_DUE}
      */
-    record Kept(String id, long load, String replay) {}
+    record Kept(String id, long load, String replay) {
+        /** Makes the rows be replayed after the load, whatever version the program has. */
+        static final String REPLAY_DUE = "\0";
+
+        /** Returns whether the rows must be replayed for a program with this version, which may be empty. */
+        boolean needsReplay(String version) {
+            return replay.equals(REPLAY_DUE) || (!version.isEmpty() && !version.equals(replay));
+        }
+    }
 
     /**
      * The rows that were loaded in one snapshot: those after the previous part's.
@@ -49,6 +57,10 @@ record Progress(Schema schema, long skip, List<Part> parts, long horizon, Option
 
     boolean hasEarlierLoad() {
         return kept.isPresent() && kept.get().load > 0;
+    }
+
+    boolean isReloading() {
+        return hasEarlierLoad() && isLoading();
     }
 
     boolean hasBegun() {

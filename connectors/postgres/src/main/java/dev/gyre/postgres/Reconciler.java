@@ -24,13 +24,20 @@ record Reconciler(List<Selection> tables, boolean divertsErrors) implements Proc
     private static final StateSpec<MapState<List<String>, Row>> ROWS = StateSpec.map("rows");
     private static final StateSpec<State<RowEvent.Layout>> LAYOUT = StateSpec.value("layout");
 
+    /** The load of a marked row, which is later than any other. */
+    private static final long MARKED = Long.MAX_VALUE;
+
     /**
      * A stored row.
      *
-     * @param load the last load in or after which it was seen
+     * @param load the last load in or after which it was seen, {@link #MARKED}, or 0 if its mark was removed
      * @param emitted false if it was rejected
      */
-    record Row(long load, boolean emitted, List<@Nullable String> values) {}
+    record Row(long load, boolean emitted, List<@Nullable String> values) {
+        Row withLoad(long other) {
+            return new Row(other, emitted, values);
+        }
+    }
 
     @Override
     public List<StateSpec<?>> states() {
@@ -63,6 +70,14 @@ record Reconciler(List<Selection> tables, boolean divertsErrors) implements Proc
         switch (event.kind()) {
             case PUT -> put(event, event.key(), event.values(), context, out);
             case DELETE -> delete(event, event.key(), context, out);
+            case MARK -> rows.get(event.key()).ifPresent(row -> rows.put(event.key(), row.withLoad(MARKED)));
+            case UNMARK -> {
+                for (var entry : rows) {
+                    if (entry.getValue().load == MARKED) {
+                        rows.put(entry.getKey(), entry.getValue().withLoad(0));
+                    }
+                }
+            }
             case SWEEP -> {
                 for (var entry : rows) {
                     if (entry.getValue().load < event.load()) {

@@ -27,12 +27,16 @@ record RowEvent(
     enum Kind {
         PUT,
         DELETE,
-        /** Deletes the rows that the load, which is complete, has not found. */
+        /** Deletes the rows that the current load has neither put nor marked. */
         SWEEP,
         /** Emits all rows again. */
         REPLAY,
         /** Drops the rows of a table that the source no longer has, without output. */
-        FORGET
+        FORGET,
+        /** Protects a row, which the load is about to put, from the next {@link #SWEEP}. */
+        MARK,
+        /** Removes the marks that an interrupted load has left. */
+        UNMARK
     }
 
     /** The names of a record's components, and the numbers of their columns in the table with this OID. */

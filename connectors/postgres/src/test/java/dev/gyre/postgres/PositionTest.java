@@ -29,7 +29,7 @@ class PositionTest {
 
     @Test
     void storedFormSurvivesParsing() {
-        var stored = List.of("postgres 2", """
+        var stored = List.of("postgres 3", """
             {"type":"position","history":{"server":"7","timeline":2,"since":50},"lsn":100,"needed":200,"tables":[{"schema":{\
             "identity":{"oid":8,"key":[1],"publication":9},"name":"public.t","lastColumn":2,\
             "columns":[{"number":1,"name":"id","type":23,"version":4,"labels":["f0"],"emitted":true}],\
@@ -42,6 +42,9 @@ class PositionTest {
 
         var numbered = List.of(stored.get(0), stored.get(1), 5L);
         assertThat(Position.parse(numbered).stored(Position.numbered(numbered))).isEqualTo(numbered);
+
+        var loaded = List.of("postgres 2", stored.get(1).replace("[\"k\"]", "[]"));
+        assertThat(Position.parse(loaded).stored(0)).isEqualTo(loaded);
     }
 
     @Test
