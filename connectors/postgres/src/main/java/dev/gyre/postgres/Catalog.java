@@ -4,7 +4,6 @@ import dev.gyre.stream.connector.BackgroundThread;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,6 +41,8 @@ final class Catalog {
 
     /** The {@link #VERSION} before all tables were last refreshed, or empty. */
     private String version = "";
+
+    private int lastRefreshed;
 
     Catalog(Capture capture, Connection control, Feed feed, List<CapturedTable> tables) {
         this.capture = capture;
@@ -164,12 +165,24 @@ final class Catalog {
                 tables.stream().flatMap(each -> each.warning().stream()).toList();
     }
 
-    /** Ensures that the definition of a table is not older than a transaction in the log, which may still wait for a standby. */
-    void catchUp(int index, int transaction, BackgroundThread self) throws SQLException, InterruptedException {
+    /** {@linkplain #refresh Refreshes} one table, and another one on each call. */
+    void refreshNext() throws SQLException {
+        lastRefreshed = (lastRefreshed + 1) % size();
+        refresh(lastRefreshed);
+    }
+
+    /**
+     * Ensures that the definition of a table is not older than a transaction in the log. Returns false if queries do not see that
+     * transaction yet, as while it waits for a synchronous standby.
+     */
+    boolean catchUp(int index, int transaction) throws SQLException {
         if (!Objects.requireNonNull(snapshots.get(index)).sees(transaction)) {
-            awaitVisible(transaction, ChronoUnit.FOREVER.getDuration(), self);
+            if (!Visibility.of(control).sees(transaction)) {
+                return false;
+            }
             refresh(index);
         }
+        return true;
     }
 
     /** Waits until queries see a transaction of the log. Returns false if the time has passed, or {@code self} has been closed. */

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import org.postgresql.replication.LogSequenceNumber;
 import org.postgresql.replication.PGReplicationStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -146,15 +145,10 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
         }
         if (!self.isClosed()) {
             replay(catalog);
-            // Closing the connection frees the slot at once. Closing the stream would read the rest of a transaction.
-            try (var replication = capture.connectForReplication()) {
-                feed.position().history().require(replication);
-                follow(
-                        slot,
-                        publication,
-                        catalog,
-                        slot.stream(replication, feed.position().lsn()),
-                        self);
+            var decoder = new LogDecoder(capture, catalog, control, feed, self);
+            var advancer = new SlotAdvancer(slot, feed);
+            while (follow(slot, publication, catalog, decoder, advancer, self)) {
+                advancer.advance(self);
             }
         }
     }
@@ -200,49 +194,65 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
         }
     }
 
-    private void follow(
-            Slot slot, Publication publication, Catalog catalog, PGReplicationStream stream, BackgroundThread self)
+    /** Reads one stream of the log. Returns true if it was interrupted for the advancer, and false if {@code self} is closed. */
+    private boolean follow(
+            Slot slot,
+            Publication publication,
+            Catalog catalog,
+            LogDecoder decoder,
+            SlotAdvancer advancer,
+            BackgroundThread self)
             throws SQLException, InterruptedException {
-        // The server would silently begin later if another client had just advanced the slot.
-        feed.measure(slot);
-        var decoder = new LogDecoder(capture, catalog, slot.control(), feed, self);
-        int checkedTable = 0;
-        feed.status = ReadStatus.BEHIND;
-        long checkedNanos = System.nanoTime();
-        while (!self.isClosed()) {
-            boolean isDue = System.nanoTime() - checkedNanos >= CHECK.toNanos();
-            if (isDue) {
-                publication.keepTablesWritable();
-                feed.measure(slot);
-                checkedTable = (checkedTable + 1) % catalog.size();
-                catalog.refresh(checkedTable);
-                checkedNanos = System.nanoTime();
+        // Closing the connection frees the slot at once. Closing the stream would read the rest of a transaction.
+        try (var replication = capture.connectForReplication()) {
+            feed.position().history().require(replication);
+            var stream = slot.stream(replication, feed.position().lsn());
+            // The server would silently begin later if another client had just advanced the slot.
+            feed.measure(slot);
+            feed.status = ReadStatus.BEHIND;
+            long checkedNanos = System.nanoTime();
+            while (!self.isClosed()) {
+                if (System.nanoTime() - checkedNanos >= CHECK.toNanos()) {
+                    publication.keepTablesWritable();
+                    feed.measure(slot);
+                    catalog.refreshNext();
+                    stream.forceUpdateStatus();
+                    checkedNanos = System.nanoTime();
+                }
+                advancer.confirm(stream);
+                if (!decoder.isInTransaction() && advancer.needsInterruption()) {
+                    feed.flush();
+                    return true;
+                }
+                if (!feed.hasRoom() || !readNext(stream, decoder)) {
+                    self.pause(POLL);
+                }
             }
-            confirm(stream, isDue);
+            advancer.confirm(stream);
+            return false;
+        } finally {
+            feed.invisibleSinceNanos = OptionalLong.empty();
+        }
+    }
 
-            boolean hasRoom = feed.hasRoom();
-            var message = hasRoom ? stream.readPending() : null;
-            if (message != null) {
-                decoder.decode(message);
-                feed.status = ReadStatus.BEHIND;
-                continue;
-            }
-            if (hasRoom) {
+    /** Decodes the next entry of the log. Returns false if there is none yet, or if it must wait. */
+    private boolean readNext(PGReplicationStream stream, LogDecoder decoder) throws SQLException, InterruptedException {
+        if (decoder.isWaiting()) {
+            decoder.retry();
+        } else {
+            var message = stream.readPending();
+            if (message == null) {
                 decoder.sentUpTo(stream.getLastReceiveLSN().asLong());
                 feed.flush();
                 feed.status = feed.position().lsn() >= feed.endLsn ? ReadStatus.CAUGHT_UP : ReadStatus.BEHIND;
+                return false;
             }
-            self.pause(POLL);
+            decoder.decode(message);
         }
-        confirm(stream, false);
-    }
-
-    /** Sends the committed position to the server if it has advanced, or if {@code always} is true. */
-    private void confirm(PGReplicationStream stream, boolean always) throws SQLException {
-        long committed = feed.confirmable();
-        if (always || committed > stream.getLastFlushedLSN().asLong()) {
-            stream.setFlushedLSN(LogSequenceNumber.valueOf(committed));
-            stream.forceUpdateStatus();
+        feed.status = ReadStatus.BEHIND;
+        if (decoder.isWaiting()) {
+            feed.flush();
         }
+        return !decoder.isWaiting();
     }
 }

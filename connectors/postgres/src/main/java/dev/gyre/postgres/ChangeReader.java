@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The one partition of a {@link PostgresSource}. It emits what a {@link ChangeFetcher} has read. */
 final class ChangeReader<T> implements Source.Partition<T> {
@@ -115,13 +116,24 @@ final class ChangeReader<T> implements Source.Partition<T> {
                             + " existed. If an earlier run has lost its state, its output"
                             + " keeps the rows that were deleted since, and must be emptied first"));
         }
-        if (feed.creatingSinceNanos.stream().anyMatch(since -> System.nanoTime() - since > NOTABLE_WAIT.toNanos())) {
+        if (isNotable(feed.creatingSinceNanos)) {
             warnings.add(
                     OperatorProblem.SOURCE_AWAITS_TRANSACTIONS.problem(
                             "the creation of the slot " + capture.slot()
                                     + " waits for the open transactions of the server to end. Find them by backend_xid in pg_stat_activity"));
         }
+        if (isNotable(feed.invisibleSinceNanos)) {
+            warnings.add(
+                    OperatorProblem.SOURCE_AWAITS_TRANSACTIONS.problem(
+                            "the changes of " + capture
+                                    + " wait for a commit that no synchronous standby has confirmed yet."
+                                    + " Compare pg_stat_replication with synchronous_standby_names. The source is never such a standby"));
+        }
         return warnings;
+    }
+
+    private static boolean isNotable(OptionalLong waitingSinceNanos) {
+        return waitingSinceNanos.stream().anyMatch(since -> System.nanoTime() - since > NOTABLE_WAIT.toNanos());
     }
 
     @Override

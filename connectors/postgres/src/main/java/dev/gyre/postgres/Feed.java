@@ -47,6 +47,9 @@ final class Feed {
     /** Since when the slot is being created, by {@link System#nanoTime}. */
     volatile OptionalLong creatingSinceNanos = OptionalLong.empty();
 
+    /** Since when the log waits for a commit that queries do not see yet, by {@link System#nanoTime}. */
+    volatile OptionalLong invisibleSinceNanos = OptionalLong.empty();
+
     // Only the background thread uses these.
     boolean needsNewSlot;
     private long confirmedLsn;

@@ -10,9 +10,12 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
-/** Follows the transactions in one stream of the log, and passes each entry to the decoder of its table. */
+/** Follows the transactions in the log, and passes each entry to the decoder of its table. */
 final class LogDecoder {
     /** The least time between two boundaries, each of which takes queries. */
     private static final Duration BOUNDARY_INTERVAL = Duration.ofMillis(50);
@@ -36,6 +39,9 @@ final class LogDecoder {
 
     private boolean hasTransaction;
 
+    /** The message that cannot be decoded until its transaction is visible. */
+    private @Nullable ByteBuffer waiting;
+
     LogDecoder(Capture capture, Catalog catalog, Connection control, Feed feed, BackgroundThread self) {
         this.catalog = catalog;
         this.feed = feed;
@@ -45,7 +51,32 @@ final class LogDecoder {
         }
     }
 
+    boolean isInTransaction() {
+        return isInTransaction;
+    }
+
+    /** Returns whether the last message must be {@linkplain #retry decoded again} before the next. */
+    boolean isWaiting() {
+        return waiting != null;
+    }
+
+    /** Decodes a message, or keeps it {@linkplain #isWaiting waiting}. */
     void decode(ByteBuffer message) throws SQLException, InterruptedException {
+        if (!tryDecode(message.duplicate())) {
+            waiting = message;
+            feed.invisibleSinceNanos = OptionalLong.of(System.nanoTime());
+        }
+    }
+
+    void retry() throws SQLException, InterruptedException {
+        if (tryDecode(Objects.requireNonNull(waiting).duplicate())) {
+            waiting = null;
+            feed.invisibleSinceNanos = OptionalLong.empty();
+        }
+    }
+
+    /** Returns false, without any output, if the message needs a definition that the catalog does not show yet. */
+    private boolean tryDecode(ByteBuffer message) throws SQLException, InterruptedException {
         int bytes = message.remaining();
         switch (LogEntry.parse(message)) {
             case LogEntry.Begin begin -> {
@@ -61,7 +92,9 @@ final class LogDecoder {
                 feed.moveTo(feed.position().afterCommit(end));
                 addBoundaryIfDue();
             }
-            case LogEntry.Relation relation -> describe(relation);
+            case LogEntry.Relation relation -> {
+                return describe(relation);
+            }
             case LogEntry.Row row -> {
                 var table = decoderOf(row.table());
                 if (table.isPresent()) {
@@ -72,7 +105,9 @@ final class LogDecoder {
                 for (int i = 0; i < tables.size(); i++) {
                     if (prefix.equals(TruncateTrigger.prefix(catalog.table(i)))
                             && !tables.get(i).isLoaded()) {
-                        catalog.catchUp(i, transaction, self);
+                        if (!catalog.catchUp(i, transaction)) {
+                            return false;
+                        }
                         tables.get(i).triggerMessage(content, bytes);
                     }
                 }
@@ -81,6 +116,7 @@ final class LogDecoder {
                 oids.forEach(oid -> decoderOf(oid).ifPresent(TableDecoder::truncate));
             case LogEntry.Other() -> {}
         }
+        return true;
     }
 
     /** Notes that the server has sent everything before {@code lsn}. This lets the slot advance while the tables are quiet. */
@@ -113,16 +149,19 @@ final class LogDecoder {
     }
 
     /** The server describes a relation before its first change, and again whenever its definition may have changed. */
-    private void describe(LogEntry.Relation relation) throws SQLException, InterruptedException {
+    private boolean describe(LogEntry.Relation relation) throws SQLException {
         byRelation.remove(relation.table());
         for (int i = 0; i < tables.size(); i++) {
-            if (catalog.table(i).oid() == relation.table() || catalog.table(i).isPartitioned()) {
-                catalog.catchUp(i, transaction, self);
+            boolean mayHaveIt = catalog.table(i).oid() == relation.table()
+                    || catalog.table(i).isPartitioned();
+            if (mayHaveIt && !catalog.catchUp(i, transaction)) {
+                return false;
             }
             if (feed.position().tables().get(i).schema().includes(relation.table())) {
                 byRelation.put(relation.table(), tables.get(i));
                 tables.get(i).describe(relation);
             }
         }
+        return true;
     }
 }

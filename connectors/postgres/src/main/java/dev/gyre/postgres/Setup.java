@@ -26,9 +26,6 @@ final class Setup {
 
     private static final String LOCK_KEY = "hashtextextended('gyre slot ' || ?, 0)";
 
-    /** The time that the server gets to notice the closed connections of the reader, and release their lock and slot. */
-    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
-
     private static final Duration POLL = Duration.ofMillis(20);
 
     private final Capture capture;
@@ -60,7 +57,7 @@ final class Setup {
     void requireUnclaimed(Slot slot, BackgroundThread self) throws SQLException, InterruptedException {
         long began = System.nanoTime();
         for (var claimant = slot.claimant(); claimant.isPresent(); claimant = slot.claimant()) {
-            if (System.nanoTime() - began > RELEASE_TIMEOUT.toNanos()) {
+            if (System.nanoTime() - began > Slot.RELEASE_TIMEOUT.toNanos()) {
                 throw capture.failure("cannot use the replication slot " + capture.slot()
                         + ", through which another job is reading. Give each job a slot of its own. If that job has ended"
                         + " without closing its connection, run SELECT pg_terminate_backend(" + claimant.get() + ")");
@@ -141,7 +138,7 @@ final class Setup {
             return;
         }
         try (var control = capture.connect()) {
-            Sql.run(control, "SET lock_timeout = " + RELEASE_TIMEOUT.toMillis());
+            Sql.run(control, "SET lock_timeout = " + Slot.RELEASE_TIMEOUT.toMillis());
             Sql.value(control, "SELECT pg_advisory_lock(" + LOCK_KEY + ")", capture.slot());
             remove(control, self);
         } catch (SQLException e) {
@@ -173,10 +170,7 @@ final class Setup {
             return;
         }
         if (ownsSlot) {
-            long began = System.nanoTime();
-            while (slot.isActive() && System.nanoTime() - began < RELEASE_TIMEOUT.toNanos()) {
-                self.pause(POLL);
-            }
+            slot.awaitRelease(self);
             slot.drop();
         }
         var publication = new Publication(control, capture);

@@ -2,10 +2,13 @@ package dev.gyre.postgres;
 
 import dev.gyre.core.Problem;
 import dev.gyre.stream.api.OperatorProblem;
+import dev.gyre.stream.connector.BackgroundThread;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.postgresql.PGConnection;
 import org.postgresql.replication.LogSequenceNumber;
 import org.postgresql.replication.PGReplicationStream;
@@ -20,6 +23,14 @@ record Slot(Connection control, Capture capture) {
 
     /** The amount of log from which a slot is reported. */
     private static final long MUCH_LOG_BYTES = 1L << 30;
+
+    /** The time that the server gets to notice the closed connections of a reader, and release their locks and slot. */
+    static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final Duration POLL = Duration.ofMillis(5);
+
+    /** A word in {@code synchronous_standby_names}. The first group has the content of a quoted one. */
+    private static final Pattern STANDBY_NAME = Pattern.compile("\"((?:[^\"]|\"\")*)\"|[^\\s,()\"]+");
 
     private static final String SLOT = """
         SELECT plugin = 'pgoutput' AND database = current_database(), wal_status = 'lost',
@@ -70,10 +81,41 @@ record Slot(Connection control, Capture capture) {
         Sql.rows(control, "SELECT pg_drop_replication_slot(slot_name)" + IN_DATABASE, capture.slot());
     }
 
-    /** Returns whether a connection is using the slot. */
-    boolean isActive() throws SQLException {
-        return !Sql.rows(control, "SELECT" + IN_DATABASE + " AND active", capture.slot())
-                .isEmpty();
+    /** Waits until no connection uses the slot, but at most for {@link #RELEASE_TIMEOUT}. */
+    void awaitRelease(BackgroundThread self) throws SQLException, InterruptedException {
+        long began = System.nanoTime();
+        while (!Sql.rows(control, "SELECT" + IN_DATABASE + " AND active", capture.slot())
+                        .isEmpty()
+                && System.nanoTime() - began < RELEASE_TIMEOUT.toNanos()) {
+            self.pause(POLL);
+        }
+    }
+
+    /** Advances the slot to {@code lsn}, unless it is there already, lost or gone. No connection may be using it. */
+    void advance(long lsn) throws SQLException {
+        var target = LogSequenceNumber.valueOf(lsn).asString();
+        var query = "SELECT pg_replication_slot_advance(slot_name, ?::pg_lsn)" + IN_DATABASE
+                + " AND confirmed_flush_lsn < ?::pg_lsn AND wal_status <> 'lost'";
+        Sql.rows(control, query, target, capture.slot(), target);
+    }
+
+    /** Returns whether the server may choose a stream of this source as a synchronous standby. All connections have one name. */
+    boolean mayBeSynchronous() throws SQLException {
+        var row = Sql.rows(
+                        control,
+                        "SELECT current_setting('synchronous_standby_names'), current_setting('application_name')")
+                .getFirst();
+        return matches(row.get(0), row.get(1));
+    }
+
+    /** Returns whether a value of {@code synchronous_standby_names} matches a name. Its keywords and its count pass for names. */
+    static boolean matches(String standbyNames, String applicationName) {
+        return STANDBY_NAME
+                .matcher(standbyNames)
+                .results()
+                .map(word ->
+                        word.group(1) == null ? word.group() : word.group(1).replace("\"\"", "\""))
+                .anyMatch(name -> name.equals("*") || name.equalsIgnoreCase(applicationName));
     }
 
     /** Marks the slot as that of a job with a snapshot, until the connection is closed. */
@@ -134,7 +176,7 @@ record Slot(Connection control, Capture capture) {
         return range;
     }
 
-    /** Opens a stream of the transactions that commit from {@code lsn} on. The caller must confirm positions. */
+    /** Opens a stream of the transactions that commit from {@code lsn} on. A {@link SlotAdvancer} confirms positions. */
     PGReplicationStream stream(Connection replication, long lsn) throws SQLException {
         var builder = replication
                 .unwrap(PGConnection.class)
