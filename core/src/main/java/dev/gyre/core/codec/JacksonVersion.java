@@ -2,13 +2,15 @@ package dev.gyre.core.codec;
 
 import com.fasterxml.jackson.core.Version;
 import com.fasterxml.jackson.core.json.PackageVersion;
+import dev.gyre.core.library.Library;
 import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /** Refuses a Jackson that is too old. A framework may select one, which would otherwise fail only in rare cases. */
 final class JacksonVersion {
-    /** The oldest minor version of Jackson 2 that works: {@link TrustedJson} needs its {@code NumberTypeFP}. */
-    private static final int OLDEST_MINOR = 17;
+    /** {@link TrustedJson} needs {@code NumberTypeFP}. */
+    private static final Library JACKSON =
+            new Library("Jackson", "2.17", "com.fasterxml.jackson:jackson-bom", "2.22.3", "jackson-bom.version");
 
     private static final Version CORE = PackageVersion.VERSION;
     private static final Version DATABIND = com.fasterxml.jackson.databind.cfg.PackageVersion.VERSION;
@@ -41,12 +43,6 @@ final class JacksonVersion {
     }
 
     static void check(Version version) {
-        if (version.getMinorVersion() < OLDEST_MINOR) {
-            throw new IllegalStateException(
-                    "Gyre needs Jackson 2." + OLDEST_MINOR + " or later, but the application has "
-                            + version.getArtifactId() + " " + version
-                            + ". Import a later com.fasterxml.jackson:jackson-bom; with"
-                            + " Spring Boot 3, set the property jackson-bom.version");
-        }
+        JACKSON.require(version.getArtifactId(), version.toString());
     }
 }
