@@ -69,6 +69,10 @@ module dev.gyre.core {
             dev.gyre.net;
     exports dev.gyre.core.inspection to
             dev.gyre.workloads;
+    exports dev.gyre.core.library to
+            dev.gyre.kafka,
+            dev.gyre.net,
+            dev.gyre.postgres;
     exports dev.gyre.core.loop to
             dev.gyre.admin,
             dev.gyre.net,
