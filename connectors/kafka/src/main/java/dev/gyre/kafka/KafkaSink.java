@@ -2,6 +2,7 @@ package dev.gyre.kafka;
 
 import dev.gyre.stream.api.Change;
 import dev.gyre.stream.api.Keyed;
+import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.writeahead.RefusedRecord;
@@ -323,6 +324,13 @@ public final class KafkaSink<T> implements Sink<T> {
 
     @Override
     public Writer<T> open(Context context, SinkEnvironment environment) {
+        if (settings.isExact()) {
+            try {
+                KafkaVersion.check();
+            } catch (IllegalStateException e) {
+                throw new PermanentFailure(environment.name(), "cannot write exactly once: " + e.getMessage(), e);
+            }
+        }
         var encoder = new RecordEncoder<>(converters, settings);
         if (!settings.isExact()) {
             return AtLeastOnceWriter.open(settings, context, environment, encoder);

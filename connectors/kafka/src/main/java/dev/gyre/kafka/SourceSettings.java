@@ -26,6 +26,7 @@ record SourceSettings(
         boolean seesTombstones) {
 
     static SourceSettings of(String servers, Topics topics) {
+        KafkaVersion.check();
         return new SourceSettings(
                 ClientProperties.at(servers),
                 topics,
