@@ -53,8 +53,10 @@ public final class PostgresSource<T> implements Source<Change<T>> {
      * @param slot the name of the replication slot and of the publication. No other source may use it
      * @throws IllegalArgumentException if {@code url} is not one of PostgreSQL, {@code slot} is not a valid name, or {@code type} is
      *     not a record of supported types
+     * @throws IllegalStateException if the application's JDBC driver is too old
      */
     public static <T> PostgresSource<T> changes(String url, String table, Class<T> type, String slot) {
+        DriverVersion.check();
         if (!url.startsWith("jdbc:postgresql:")) {
             throw new IllegalArgumentException("the URL must begin with jdbc:postgresql:");
         }
