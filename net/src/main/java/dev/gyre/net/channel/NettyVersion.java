@@ -16,7 +16,9 @@ public final class NettyVersion {
     private static final Library NETTY =
             new Library("Netty", "4.2.7", "io.netty:netty-bom", "4.2.21.Final", "netty.version");
     private static final String VERSIONS_FILE = "META-INF/io.netty.versions.properties";
-    private static final String CLASS_SINCE_4_2 = "io/netty/channel/ManualIoEventLoop.class";
+
+    /** Both nodes and clients use this class, so a build that drops unused classes keeps it. */
+    private static final String CLASS_SINCE_4_2 = "io/netty/channel/MultiThreadIoEventLoopGroup.class";
 
     /** An artifact of Netty, and a class that all of its versions have. */
     private record Artifact(String name, String classFile) {}

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NettyVersionTest {
     private static final String CHANNEL = "io/netty/channel/Channel.class";
-    private static final String LOOP = "io/netty/channel/ManualIoEventLoop.class";
+    private static final String LOOP = "io/netty/channel/MultiThreadIoEventLoopGroup.class";
 
     @TempDir
     private Path folder;
