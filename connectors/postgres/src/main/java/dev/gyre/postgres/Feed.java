@@ -24,6 +24,9 @@ final class Feed {
     /** The position of the last committed snapshot, up to which the slot may advance. */
     volatile Position committed = Position.START;
 
+    /** Whether a reload waits for a snapshot of the job. */
+    volatile boolean awaitsSnapshot;
+
     /** Where the server's log ended when it was last asked, or 0 if that is not known. */
     volatile long endLsn;
 
@@ -43,6 +46,9 @@ final class Feed {
 
     /** Since when the slot is being created, by {@link System#nanoTime}. */
     volatile OptionalLong creatingSinceNanos = OptionalLong.empty();
+
+    /** Since when the log waits for a commit that queries do not see yet, by {@link System#nanoTime}. */
+    volatile OptionalLong invisibleSinceNanos = OptionalLong.empty();
 
     // Only the background thread uses these.
     boolean needsNewSlot;
