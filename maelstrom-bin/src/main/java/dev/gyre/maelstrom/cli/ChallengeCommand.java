@@ -46,6 +46,12 @@ final class ChallengeCommand extends Subcommand {
     @Option(names = "--seed", paramLabel = "NUMBER", description = "The seed, as for maelstrom test. Default: random.")
     private @Nullable Long seed;
 
+    @Option(
+            names = "--init-limit",
+            paramLabel = "SECONDS",
+            description = "How long a node may take to answer init, as for maelstrom test.")
+    private @Nullable Double initLimit;
+
     ChallengeCommand(Console console, Path store, List<String> binaryArguments) {
         super(console, store);
         this.binaryArguments = binaryArguments;
@@ -78,6 +84,9 @@ final class ChallengeCommand extends Subcommand {
         for (var stage : challenge.stages()) {
             var arguments = new ArrayList<>(stage.arguments());
             arguments.addAll(nodeFlags(challenge));
+            if (initLimit != null) {
+                arguments.add("--init-limit=" + initLimit);
+            }
             var test = new TestCommand(console, store, binaryArguments);
             new CommandLine(test).parseArgs(arguments.toArray(String[]::new));
             test.check();

@@ -16,18 +16,20 @@ final class ScoreTable {
         rows.add(List.of("run", "check", "figure", "must be", ""));
     }
 
-    /** Adds the rows of one run. A missing value counts as a failure. */
+    /** Adds the rows of one run. A missing value counts as a failure, unless the verdict of the run is unknown. */
     void add(Challenge.Stage stage, Results results) {
         row(stage, "verdict", results.validity().name().toLowerCase(Locale.ROOT), "valid", results.validity());
         for (var mark : stage.marks()) {
             Optional<Double> figure = mark.figure(results.map());
             boolean met = figure.isPresent() && figure.get() < mark.limit();
+            var unmet =
+                    figure.isEmpty() && results.validity() == Validity.UNKNOWN ? Validity.UNKNOWN : Validity.INVALID;
             row(
                     stage,
                     mark.label(),
                     figure.map(ScoreTable::number).orElse("none"),
                     "< " + number(mark.limit()),
-                    met ? Validity.VALID : Validity.INVALID);
+                    met ? Validity.VALID : unmet);
         }
     }
 

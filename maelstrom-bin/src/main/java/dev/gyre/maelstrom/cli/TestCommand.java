@@ -29,9 +29,9 @@ import picocli.CommandLine.Spec;
             "Results, history, messages, logs and charts are written to store/<workload>/<time>."
                     + " store/latest links to the most recent run.",
             "",
-            "Exit codes: 0 valid; 1 invalid (also if a node exited, wrote a line that is not a"
-                    + " message, or did not answer init within 10 s); 2 unknown; 254 invalid arguments; 255"
-                    + " internal error.",
+            "Exit codes: 0 valid; 1 invalid (also if a node exited, or wrote a line that is not a"
+                    + " message); 2 unknown (also if a node did not answer init within --init-limit); 254 invalid"
+                    + " arguments; 255 internal error.",
             "",
             "Example: maelstrom test -w broadcast --bin ./broadcast --node-count 5 --time-limit 10 --rate 10 --nemesis"
                     + " partition"

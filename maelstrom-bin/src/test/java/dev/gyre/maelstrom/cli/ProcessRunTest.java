@@ -92,8 +92,7 @@ class ProcessRunTest {
         "DIES,node-ended,n0 exited with code 3,something terrible happened",
         "GARBAGE,invalid-line,n0,Got a message!",
         "UNKNOWN_DEST,unknown-address,'n0.*dest.*\"n77\"','\"type\":\"hello\"'",
-        "REJECTS_INIT,wrong-answer,n0.*init,not today",
-        "MUTE,no-answer,n0.*init.* 10 s,n0 says nothing"
+        "REJECTS_INIT,wrong-answer,n0.*init,not today"
     })
     @Slow
     void nodesThatBreakTheRulesEndTheRunAtOnce(String fault, String kind, String firstLine, String detail) {

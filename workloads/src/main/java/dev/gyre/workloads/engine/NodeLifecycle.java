@@ -171,10 +171,13 @@ public final class NodeLifecycle implements Operator.Target {
                         .toPlainString();
                 var output =
                         host.unfinishedOutput(node).map(text -> ". " + text).orElse("");
-                abort(
-                        Kind.NO_ANSWER,
-                        node,
-                        "Node " + node + " did not answer " + type + " within " + seconds + " s" + output);
+                var sentence = "Node " + node + " did not answer " + type + " within " + seconds + " s" + output;
+                // The load of the machine cannot delay a simulated node, whose time is virtual.
+                if (type.equals("init") && host.simulated(node).isEmpty()) {
+                    failures.accept(RunFailure.ofSlowStart(node, sentence, host.logTail(node)));
+                } else {
+                    abort(Kind.NO_ANSWER, node, sentence);
+                }
             } else if (starts.getOrDefault(node, 0) == start) {
                 restartIsOver(node);
             }

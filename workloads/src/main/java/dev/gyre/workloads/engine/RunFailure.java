@@ -1,5 +1,6 @@
 package dev.gyre.workloads.engine;
 
+import dev.gyre.core.checker.Validity;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -14,6 +15,7 @@ import java.util.Optional;
  * @param line the invalid line, if that is the reason
  * @param logTail the last lines of the node's log
  * @param evidence lines that show the cause, such as a stack trace
+ * @param validity the verdict on the run: unknown if the nodes may be correct, and otherwise invalid
  */
 public record RunFailure(
         Kind kind,
@@ -22,7 +24,8 @@ public record RunFailure(
         String sentence,
         Optional<NodeEvent.Line> line,
         List<String> logTail,
-        List<String> evidence) {
+        List<String> evidence,
+        Validity validity) {
     /** The text of the timeout with which operations end if they are outstanding when the run is aborted. */
     public static final String ABANDONED = "the run ended first";
 
@@ -55,9 +58,28 @@ public record RunFailure(
         }
     }
 
+    /** Creates a failure that makes the run invalid. */
+    public RunFailure(
+            Kind kind,
+            String cause,
+            String node,
+            String sentence,
+            Optional<NodeEvent.Line> line,
+            List<String> logTail,
+            List<String> evidence) {
+        this(kind, cause, node, sentence, line, logTail, evidence, Validity.INVALID);
+    }
+
     /** Creates a failure without a cause or evidence. */
     public RunFailure(Kind kind, String node, String sentence, Optional<NodeEvent.Line> line, List<String> logTail) {
         this(kind, "", node, sentence, line, logTail, List.of());
+    }
+
+    /** Returns the failure of a process that did not answer {@code init} in time, and may only have been slow. */
+    static RunFailure ofSlowStart(String node, String sentence, List<String> logTail) {
+        var advice = ". If it starts slowly or the machine is busy, raise --init-limit";
+        return new RunFailure(
+                Kind.NO_ANSWER, "", node, sentence + advice, Optional.empty(), logTail, List.of(), Validity.UNKNOWN);
     }
 
     /** Returns a failure for which no single node is to blame. */

@@ -34,7 +34,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
     /** The key of the result of the liveness check, which is present if that failed. */
     public static final String RECOVERY = "recovery";
 
-    /** Checks a run. An aborted run is invalid, and its incomplete history is not checked. */
+    /** Checks a run. An aborted run has the verdict of its failure, and its incomplete history is not checked. */
     public static <I, O> Results of(RunResult<I, O> run, Optional<Availability> required) {
         return of(run, required, true);
     }
@@ -50,7 +50,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
     private static <I, O> Results of(RunResult<I, O> run, Optional<Availability> required, boolean mustServe) {
         var stats = OperationStats.of(run.workload(), run.history());
         var findings = new Findings();
-        run.failure().ifPresent(failure -> findings.add(Validity.INVALID, sentences(failure)));
+        run.failure().ifPresent(failure -> findings.add(failure.validity(), sentences(failure)));
         var check = run.failure().isPresent() ? brokeOff() : run.workload().check(run.history());
         var explanation = FailureContext.withNodes(run, check.sentence());
         if (run.failure().isEmpty()) {
@@ -67,7 +67,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
                         RequestOutcomeCounts.ended(REMOVE_MEMBER, Ending.COMMITTED, run.events()));
             }
         }
-        var available = availability(stats, required, findings);
+        var available = availability(stats, run.failure().isEmpty() ? required : Optional.empty(), findings);
         if (run.events().stream().anyMatch(event -> event.isNemesis())) {
             available.put(OUTSIDE_FAULTS, FaultFreeOutcomeCounts.of(run).toMap());
         }
@@ -133,7 +133,9 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
         var failure = stored.get("failure");
         if (failure != null) {
             var sentence = failure instanceof Map<?, ?> parts ? parts.get("sentence") : failure;
-            findings.add(Validity.INVALID, List.of(sentence + "."));
+            boolean isUnknown = failure instanceof Map<?, ?> parts
+                    && Verdicts.value(Validity.UNKNOWN).equals(parts.get("valid?"));
+            findings.add(isUnknown ? Validity.UNKNOWN : Validity.INVALID, List.of(sentence + "."));
         }
         var check = failure == null ? workload.check(history) : brokeOff();
         var before = stored.get("availability") instanceof Map<?, ?> had ? had : figures();
@@ -157,7 +159,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
                 findings.addRemovals(requested.longValue(), committed.longValue());
             }
         }
-        var available = availability(stats, required, findings);
+        var available = availability(stats, failure == null ? required : Optional.empty(), findings);
         for (var kept : List.of(OUTSIDE_FAULTS, MAJORITY)) {
             if (before.containsKey(kept)) {
                 available.put(kept, before.get(kept));
@@ -274,7 +276,7 @@ public record Results(Validity validity, List<String> sentences, SequencedMap<St
 
     private static SequencedMap<String, Object> failure(RunFailure failure) {
         var map = figures();
-        map.put("valid?", false);
+        map.put("valid?", Verdicts.value(failure.validity()));
         map.put("kind", failure.kind().label());
         if (!failure.cause().isEmpty()) {
             map.put("cause", failure.cause());

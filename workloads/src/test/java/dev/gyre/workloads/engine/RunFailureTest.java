@@ -23,7 +23,9 @@ class RunFailureTest {
         var failure = run.failure().orElseThrow();
         assertThat(failure.kind()).isEqualTo(RunFailure.Kind.NO_ANSWER);
         assertThat(failure.node()).isEqualTo("n1");
-        assertThat(failure.sentence()).isEqualTo("Node n1 did not answer init within 10 s");
+        assertThat(failure.sentence())
+                .startsWith("Node n1 did not answer init within 10 s")
+                .contains("--init-limit");
         assertThat(failure.logTail()).containsExactly("last words of n1");
         assertThat(run.history()).isEmpty();
     }
