@@ -3,7 +3,8 @@
 #
 # The caller sets gyre_home to this folder (links resolved) and calls: gyre_start PROGRAM ARGUMENT...
 #
-# Environment: GYRE_JAVA names the java to use. GYRE_JAVA_OPTIONS adds JVM options, which override the launcher's.
+# Environment: GYRE_JAVA names the java to use, instead of that of JAVA_HOME. GYRE_JAVA_OPTIONS adds JVM options, which
+# override the launcher's.
 # GYRE_PROFILE selects the launcher's options: short, server or job. GYRE_NO_CACHE=1 starts without a class cache, and
 # makes none. GYRE_PREPARE=1 builds the class cache if it is missing, and exits without starting the program.
 # docs/reference/startup.md describes them.
@@ -15,6 +16,16 @@ gyre_java_min=21
 gyre_fail() {
     echo "$1" >&2
     exit 255
+}
+
+# Succeeds if this is an unpacked archive. The launcher writes nothing into one.
+gyre_is_archive() {
+    [ -d "$gyre_home/../repository/dev/gyre" ]
+}
+
+# Succeeds if files can be created in a folder. Creates the folder if it is missing.
+gyre_can_write() {
+    { [ -d "$1" ] || mkdir -p "$1" 2>/dev/null; } && [ -w "$1" ]
 }
 
 # Looks up a program in the file "programs". Sets main, is_job, server_command, and the input of the training run that
@@ -79,7 +90,6 @@ gyre_jdk_on_path() {
 gyre_search_java() {
     best=
     best_version=0
-    [ -z "${JAVA_HOME:-}" ] || gyre_offer "$JAVA_HOME"
     gyre_jdk_on_path
     for jdk in /usr/lib/jvm/* /usr/java/* /opt/* /opt/java/* "$HOME"/.sdkman/candidates/java/* "$HOME"/.jdks/* \
         /Library/Java/JavaVirtualMachines/*/Contents/Home "$HOME"/Library/Java/JavaVirtualMachines/*/Contents/Home \
@@ -93,13 +103,19 @@ gyre_search_java() {
 GYRE_JAVA to its bin/java"
 }
 
-# Sets java and java_version. The choice is cached until JAVA_HOME or PATH changes.
+# Sets java and java_version: from GYRE_JAVA, else from JAVA_HOME if that is recent enough, else to the newest JDK. The
+# result of that search is cached until JAVA_HOME or PATH changes.
 gyre_find_java() {
     if [ -n "${GYRE_JAVA:-}" ]; then
         [ -x "$GYRE_JAVA" ] && [ ! -d "$GYRE_JAVA" ] ||
             gyre_fail "gyre: GYRE_JAVA is $GYRE_JAVA, which is not an executable; set it to a JDK's bin/java"
         java=$GYRE_JAVA
         gyre_version_of "${java%/bin/java}"
+        java_version=$version
+        return
+    fi
+    if [ -n "${JAVA_HOME:-}" ] && gyre_version_of "$JAVA_HOME" && [ "$version" -ge "$gyre_java_min" ]; then
+        java=${JAVA_HOME%/}/bin/java
         java_version=$version
         return
     fi
@@ -114,7 +130,8 @@ gyre_find_java() {
     gyre_search_java
     java=$best/bin/java
     java_version=$best_version
-    mkdir -p "$gyre_work" && printf '%s\n' "$best" "$best_version" "-${JAVA_HOME:-}" "-$PATH" >"$gyre_work/java.$$" &&
+    ! gyre_is_archive && gyre_can_write "$gyre_work" || return 0
+    printf '%s\n' "$best" "$best_version" "-${JAVA_HOME:-}" "-$PATH" >"$gyre_work/java.$$" &&
         mv -f "$gyre_work/java.$$" "$gyre_work/java" || true
 }
 
@@ -158,7 +175,8 @@ gyre_report_progress() {
 
 # gyre_build PROGRAM: builds the jars and the class cache of the program, unless another process does so meanwhile.
 gyre_build() {
-    mkdir -p "$gyre_work"
+    gyre_can_write "$gyre_work" || gyre_fail "gyre: the jars are not built, and $gyre_target cannot be written; run this \
+command once as the owner of that folder"
     lock=$gyre_work/build.lock
     until gyre_try_lock "$lock"; do
         gyre_lock_is_stale "$lock" && gyre_unlock "$lock"
@@ -270,7 +288,7 @@ gyre_quietly() {
     (
         unset GYRE_LISTEN GYRE_CONFIG GYRE_NODE GYRE_PEERS JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS
         export GYRE_DATA_DIR="$trial/data"
-        cd "$gyre_home" || exit
+        cd "$trial" || exit
         exec "$@"
     ) <"$trial/input" >"$trial/log" 2>&1 &
     child=$!
@@ -284,6 +302,17 @@ gyre_quietly() {
     return 0
 }
 
+# Sets user_caches to this installation's folder among the user's caches. It is named after the contents of Gyre's jars,
+# because all archives give their files the same time, so gyre_cache_is_fresh would not notice that they were replaced.
+gyre_find_user_caches() {
+    case ${XDG_CACHE_HOME:-} in
+        /*) user_caches=$XDG_CACHE_HOME ;;
+        *) user_caches=${HOME:-/dev/null}/.cache ;;
+    esac
+    sum=$({ echo "$class_path" && cat "$gyre_target"/lib/gyre-*.jar; } | cksum)
+    user_caches=$user_caches/gyre/${sum%% *}
+}
+
 # gyre_cache_of PROGRAM PROFILE: sets cache to the file of the class cache with this JDK, and cache_profile to the profile
 # that it is trained with. A server has a cache of its own if there are requests to train it with.
 gyre_cache_of() {
@@ -293,6 +322,11 @@ gyre_cache_of() {
     if [ "$2" = server ] && [ -f "$gyre_home/training/$1.jsonl" ]; then
         cache_profile=server
         cache=$gyre_work/$1.server-$java_version-${key##*/}.aot
+    fi
+    # A cache that was prepared before the folder became read-only is still used.
+    if gyre_is_archive || ! { gyre_can_write "$gyre_work" || gyre_cache_is_fresh "$cache"; }; then
+        gyre_find_user_caches
+        cache=$user_caches/${cache##*/}
     fi
 }
 
@@ -364,7 +398,7 @@ gyre_use_cache() {
     cache_flag=
     [ -z "${GYRE_NO_CACHE:-}" ] || return 0
     if ! gyre_cache_is_fresh "$cache"; then
-        ! mkdir -p "$gyre_work" 2>/dev/null || gyre_train_aside "$1"
+        ! gyre_can_write "${cache%/*}" || gyre_train_aside "$1"
     elif [ -s "$cache" ]; then
         if [ "$java_version" -ge 25 ]; then
             cache_flag=-XX:AOTCache=$cache
@@ -385,7 +419,7 @@ gyre_start() {
     gyre_options_of "$profile"
     gyre_cache_of "$program" "$profile"
     if [ -n "${GYRE_PREPARE:-}" ]; then
-        if [ -z "${GYRE_NO_CACHE:-}" ] && ! gyre_cache_is_fresh "$cache" && mkdir -p "$gyre_work" 2>/dev/null; then
+        if [ -z "${GYRE_NO_CACHE:-}" ] && ! gyre_cache_is_fresh "$cache" && gyre_can_write "${cache%/*}"; then
             echo "gyre: preparing faster starts of $program" >&2
             gyre_train "$program" "$profile"
         fi

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A short training run that loads the classes a typical run needs, so that the JVM can store them in a class cache. The
@@ -38,8 +39,14 @@ public final class ClassCacheTraining {
             var silence = new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8);
             var java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
             var flags = "test -w broadcast --node-count 2 --time-limit 0.6 --rate 100 --nemesis partition --latency 1"
-                    + " --nemesis-interval 0.1 --final-wait 0 --bin " + java + " -- -cp "
-                    + System.getProperty("java.class.path") + " " + ClassCacheTraining.class.getName() + " " + AS_NODE;
+                    + " --nemesis-interval 0.1 --final-wait 0 --bin";
+            var node = Stream.of(
+                    java,
+                    "--",
+                    "-cp",
+                    System.getProperty("java.class.path"),
+                    ClassCacheTraining.class.getName(),
+                    AS_NODE);
             var workbench = new Maelstrom(new Console(silence, silence, true), folder);
             for (var workload : List.of("lin-kv", "broadcast")) {
                 workbench.run(
@@ -52,7 +59,7 @@ public final class ClassCacheTraining {
                         "--nemesis=all",
                         "--seeds=2");
             }
-            workbench.run(flags.split(" "));
+            workbench.run(Stream.concat(Stream.of(flags.split(" ")), node).toArray(String[]::new));
         } finally {
             delete(folder);
         }

@@ -112,6 +112,7 @@ abstract class LaunchFixture {
     Ended run(Map<String, String> environment, String... command) throws Exception {
         var builder = new ProcessBuilder(command).directory(folder.toFile());
         builder.environment().remove("JAVA_HOME");
+        builder.environment().remove("XDG_CACHE_HOME");
         builder.environment().keySet().removeIf(name -> name.startsWith("GYRE_"));
         builder.environment().put("HOME", folder.toString());
         builder.environment().putAll(environment);

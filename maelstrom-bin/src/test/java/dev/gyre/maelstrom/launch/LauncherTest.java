@@ -85,6 +85,18 @@ class LauncherTest extends LaunchFixture {
     }
 
     @Test
+    void javaHomeIsPreferredToANewerJdkButNotToGyreJava() throws Exception {
+        jdk(".jdks/new", "99", "");
+        var home = jdk("jdk21", "21.0.10", "");
+        var line = "gyre_find_java; echo $java $java_version";
+
+        assertThat(shell(Map.of("JAVA_HOME", home + "/"), line).out()).isEqualTo(home + "/bin/java 21\n");
+        assertThat(shell(Map.of("JAVA_HOME", home.toString(), "GYRE_JAVA", java25()), line)
+                        .out())
+                .isEqualTo(java25() + " 25\n");
+    }
+
+    @Test
     void theNewestJdkIsTakenAndRemembered() throws Exception {
         jdk(".jdks/new", "99", "");
         var old = jdk("old", "17.0.1", "");
