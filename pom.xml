@@ -57,9 +57,10 @@
   <properties>
     <!-- The version of all modules. -->
     <revision>0.5.0</revision>
-    <!-- Set these two when publishing the jars; see HACKING.md. -->
+    <!-- Set these two on the command line when publishing the jars; see HACKING.md. -->
     <gyre.url/>
     <gyre.scm/>
+    <flatten.addresses>remove</flatten.addresses>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed time stamp makes the jars reproducible: the same sources give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -341,47 +342,119 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- "mvn -Ppackage" writes target/gyre-VERSION.tar.gz. It runs no tests, and installs nothing. Each library is deployed
+           to the folder that becomes the archive's Maven repository, and then the added module packs the archive. -->
+      <id>package</id>
+      <modules>
+        <module>maelstrom-bin/archive</module>
+      </modules>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <archive.repository>archive::file://${maven.multiModuleProjectDirectory}/target/repository</archive.repository>
+      </properties>
+      <build>
+        <defaultGoal>verify</defaultGoal>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-deploy-plugin</artifactId>
             <executions>
               <execution>
+                <id>archive</id>
+                <inherited>true</inherited>
+                <phase>verify</phase>
                 <goals>
-                  <goal>jar-no-fork</goal>
+                  <goal>deploy</goal>
                 </goals>
+                <!-- All three, so that no property in a user's settings sends the libraries elsewhere. -->
+                <configuration>
+                  <altDeploymentRepository>${archive.repository}</altDeploymentRepository>
+                  <altReleaseDeploymentRepository>${archive.repository}</altReleaseDeploymentRepository>
+                  <altSnapshotDeploymentRepository>${archive.repository}</altSnapshotDeploymentRepository>
+                  <deployAtEnd>false</deployAtEnd>
+                </configuration>
               </execution>
             </executions>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.2</version>
+            <artifactId>maven-clean-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- The Javadoc plugin would not notice that a comment has changed or a class was removed. -->
+                <id>drop-old-contents</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>clean</goal>
+                </goals>
+                <configuration>
+                  <excludeDefaultDirectories>true</excludeDefaultDirectories>
+                  <filesets>
+                    <fileset>
+                      <directory>${project.build.directory}/repository</directory>
+                    </fileset>
+                    <fileset>
+                      <directory>${project.build.directory}/reports/apidocs</directory>
+                    </fileset>
+                  </filesets>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- With -Dgyre.url, the published poms have the addresses of the project and its sources. -->
+      <id>addresses</id>
+      <activation>
+        <property>
+          <name>gyre.url</name>
+        </property>
+      </activation>
+      <properties>
+        <flatten.addresses>expand</flatten.addresses>
+      </properties>
+    </profile>
+    <profile>
+      <!-- With -Dgpg.keyname, every published file is signed with that key. -->
+      <id>sign</id>
+      <activation>
+        <property>
+          <name>gpg.keyname</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
             <executions>
               <execution>
                 <goals>
-                  <goal>jar</goal>
+                  <goal>sign</goal>
                 </goals>
               </execution>
             </executions>
-            <configuration>
-              <doclint>all,-missing</doclint>
-              <!-- Links to other documentation would be looked up on the network. -->
-              <detectJavaApiLink>false</detectJavaApiLink>
-              <detectOfflineLinks>false</detectOfflineLinks>
-              <quiet>true</quiet>
-              <!-- The plugin would include the packages that are exported only to Gyre's own modules. -->
-              <excludePackageNames>
-                dev.gyre.core.checker.internal, dev.gyre.core.nemesis, dev.gyre.core.search,
-                dev.gyre.workloads.edn, dev.gyre.workloads.engine, dev.gyre.workloads.journal,
-                dev.gyre.workloads.json, dev.gyre.workloads.operator, dev.gyre.workloads.result,
-                dev.gyre.workloads.shrink, dev.gyre.workloads.simulate, dev.gyre.workloads.spec,
-                dev.gyre.workloads.sweep, dev.gyre.workloads.text,
-                dev.gyre.core.codec, dev.gyre.core.config, dev.gyre.core.disk, dev.gyre.core.explain,
-                dev.gyre.core.harness, dev.gyre.core.health, dev.gyre.core.host.realtime, dev.gyre.core.inspection,
-                dev.gyre.core.loop, dev.gyre.core.page, dev.gyre.core.types, dev.gyre.formats.mapping,
-                dev.gyre.net.training, dev.gyre.raft.admin, dev.gyre.raft.catalogue,
-                dev.gyre.raft.engine, dev.gyre.stream.monitor,
-                dev.gyre.stream.node, dev.gyre.stream.routes, dev.gyre.stream.rows, dev.gyre.stream.state
-              </excludePackageNames>
-            </configuration>
           </plugin>
         </plugins>
       </build>
@@ -737,6 +810,51 @@
           <artifactId>maven-deploy-plugin</artifactId>
           <version>3.1.4</version>
         </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.3.1</version>
+          <executions>
+            <execution>
+              <goals>
+                <goal>jar-no-fork</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <executions>
+            <execution>
+              <goals>
+                <goal>jar</goal>
+              </goals>
+            </execution>
+          </executions>
+          <configuration>
+            <doclint>all,-missing</doclint>
+            <!-- Links to other documentation would be looked up on the network. -->
+            <detectJavaApiLink>false</detectJavaApiLink>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <quiet>true</quiet>
+            <!-- The plugin would include the packages that are exported only to Gyre's own modules. -->
+            <excludePackageNames>
+              dev.gyre.core.checker.internal, dev.gyre.core.nemesis, dev.gyre.core.search,
+              dev.gyre.workloads.edn, dev.gyre.workloads.engine, dev.gyre.workloads.journal,
+              dev.gyre.workloads.json, dev.gyre.workloads.operator, dev.gyre.workloads.result,
+              dev.gyre.workloads.shrink, dev.gyre.workloads.simulate, dev.gyre.workloads.spec,
+              dev.gyre.workloads.sweep, dev.gyre.workloads.text,
+              dev.gyre.core.codec, dev.gyre.core.config, dev.gyre.core.disk, dev.gyre.core.explain,
+              dev.gyre.core.harness, dev.gyre.core.health, dev.gyre.core.host.realtime, dev.gyre.core.inspection,
+              dev.gyre.core.loop, dev.gyre.core.page, dev.gyre.core.types, dev.gyre.formats.mapping,
+              dev.gyre.net.training, dev.gyre.raft.admin, dev.gyre.raft.catalogue,
+              dev.gyre.raft.engine, dev.gyre.stream.monitor,
+              dev.gyre.stream.node, dev.gyre.stream.routes, dev.gyre.stream.rows, dev.gyre.stream.state
+            </excludePackageNames>
+          </configuration>
+        </plugin>
         <!-- Runs the programs of test-support. -->
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -777,7 +895,58 @@
         <configuration>
           <flattenMode>ossrh</flattenMode>
           <outputDirectory>${project.build.directory}</outputDirectory>
+          <pomElements>
+            <url>${flatten.addresses}</url>
+            <scm>${flatten.addresses}</scm>
+          </pomElements>
         </configuration>
+      </plugin>
+      <!-- So this pom is neither installed nor published. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <inherited>false</inherited>
+        <configuration>
+          <skip>true</skip>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-deploy-plugin</artifactId>
+        <inherited>false</inherited>
+        <configuration>
+          <skip>true</skip>
+        </configuration>
+      </plugin>
+      <!-- This pom is built before all modules, so nothing has been published when the check fails. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.6.2</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>addresses</id>
+            <phase>deploy</phase>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireProperty>
+                  <property>gyre.url</property>
+                  <regex>\w+://\S+</regex>
+                  <regexMessage>Publishing needs the address of the project. Add -Dgyre.url=URL to the command.</regexMessage>
+                </requireProperty>
+                <requireProperty>
+                  <property>gyre.scm</property>
+                  <regex>\S+</regex>
+                  <regexMessage>Publishing needs the address of the git repository. Add -Dgyre.scm=URL to the command.</regexMessage>
+                </requireProperty>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -14,7 +14,7 @@
 
   <properties>
     <test.jit>${test.jit.short}</test.jit>
-    <!-- Run from a checkout by the launchers beside this file; nothing depends on it. -->
+    <!-- Run by the launchers beside this file, in a checkout or in the archive. It is not a library. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.source.skip>true</maven.source.skip>

@@ -17,8 +17,8 @@
     <operator-sdk.version>5.2.3</operator-sdk.version>
     <fabric8.version>7.5.2</fabric8.version>
     <bouncycastle.version>1.87</bouncycastle.version>
-    <!-- A program without API. -->
-    <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- The Javadoc is built on the class path, where the program runs. -->
+    <legacyMode>true</legacyMode>
     <test.jit>${test.jit.short}</test.jit>
   </properties>
 

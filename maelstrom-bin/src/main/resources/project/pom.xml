@@ -11,7 +11,7 @@
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
-
+@REPOSITORIES@
   <dependencies>
     <dependency>
       <groupId>dev.gyre</groupId>

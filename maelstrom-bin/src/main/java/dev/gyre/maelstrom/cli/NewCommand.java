@@ -47,9 +47,10 @@ final class NewCommand extends Subcommand {
     @Override
     public Integer call() {
         var project = project();
+        var repository = repositoryOfArchive();
         try {
             checkUnused();
-            project.writeTo(folder);
+            project.writeTo(folder, repository);
         } catch (IOException e) {
             throw new UsageError("cannot write the project to " + folder + ": " + e + "; choose another folder");
         }
@@ -58,7 +59,13 @@ final class NewCommand extends Subcommand {
         console.print("  " + project.nodeFile());
         console.print("  " + project.testFile());
         console.print("");
-        console.print("With Gyre installed (mvn -Pinstall in its clone), build and test it:");
+        if (repository.isPresent()) {
+            console.print("If your Maven has a mirror of all repositories, first run mvn -Pinstall in "
+                    + repository.get().getParent() + ".");
+            console.print("Build and test it:");
+        } else {
+            console.print("With Gyre installed (mvn -Pinstall in its clone), build and test it:");
+        }
         console.print("  cd " + ReplayCommand.quoted(folder));
         var jdk = Path.of(System.getProperty("java.home"));
         if (!isUsedByMaven(jdk)) {
@@ -69,6 +76,13 @@ final class NewCommand extends Subcommand {
         console.print("  " + project.simulateCommand());
         project.challengeCommand().ifPresent(command -> console.print("  " + command));
         return 0;
+    }
+
+    /** Returns the Maven repository beside the launcher's folder, which an archive has and a clone does not. */
+    private static Optional<Path> repositoryOfArchive() {
+        return Optional.ofNullable(System.getProperty("gyre.home"))
+                .map(home -> Path.of(home).toAbsolutePath().resolveSibling("repository"))
+                .filter(repository -> Files.isDirectory(repository.resolve("dev/gyre")));
     }
 
     private NewProject project() {
@@ -109,7 +123,7 @@ final class NewCommand extends Subcommand {
         }
     }
 
-    /** The workbench runs on the newest JDK that it finds, but Maven uses {@code JAVA_HOME} or the path. */
+    /** Maven uses {@code JAVA_HOME} or the path even if that JDK is too old, whereas the launcher looks for another. */
     private static boolean isUsedByMaven(Path jdk) {
         var home = System.getenv("JAVA_HOME");
         var java =

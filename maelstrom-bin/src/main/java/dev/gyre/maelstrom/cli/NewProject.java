@@ -64,9 +64,13 @@ record NewProject(String name, String workload, NodeTemplate template, Optional<
         return PACKAGE + "." + template.className();
     }
 
-    /** Writes the project. It replaces no file. */
-    void writeTo(Path folder) throws IOException {
-        for (var file : files().entrySet()) {
+    /**
+     * Writes the project. It replaces no file.
+     *
+     * @param repository the absolute path of a Maven repository with Gyre's libraries, for the pom to name
+     */
+    void writeTo(Path folder, Optional<Path> repository) throws IOException {
+        for (var file : files(repository).entrySet()) {
             var path = folder.resolve(file.getKey());
             Files.createDirectories(path.toAbsolutePath().resolveSibling(""));
             Files.writeString(path, file.getValue(), StandardOpenOption.CREATE_NEW);
@@ -76,15 +80,36 @@ record NewProject(String name, String workload, NodeTemplate template, Optional<
         }
     }
 
-    private SequencedMap<String, String> files() throws IOException {
+    private SequencedMap<String, String> files(Optional<Path> repository) throws IOException {
         var files = new LinkedHashMap<String, String>();
-        files.put("pom.xml", filledIn("pom.xml"));
+        files.put(
+                "pom.xml",
+                filledIn("pom.xml")
+                        .replace(
+                                "@REPOSITORIES@",
+                                repository.map(NewProject::repositories).orElse("")));
         files.put(LAUNCHER, filledIn(LAUNCHER));
         files.put("README.md", filledIn("README.md"));
         files.put(".gitignore", filledIn("gitignore"));
         files.put(nodeFile(), source(template.className()));
         files.put(testFile(), source(template.className() + "Test"));
         return files;
+    }
+
+    private static String repositories(Path repository) {
+        // Not Path.toUri(), which also escapes letters outside ASCII. Maven would decode each of their bytes as a
+        // letter.
+        var path = repository.toString().replace("%", "%25").replace(" ", "%20").replace("$", "%24");
+        return """
+
+                  <!-- Where Gyre is unpacked. On another machine, or with a mirror of all repositories, see README.md. -->
+                  <repositories>
+                    <repository>
+                      <id>gyre</id>
+                      <url>file://%s</url>
+                    </repository>
+                  </repositories>
+                """.formatted(path.replace("&", "&amp;").replace("<", "&lt;"));
     }
 
     private String filledIn(String file) throws IOException {

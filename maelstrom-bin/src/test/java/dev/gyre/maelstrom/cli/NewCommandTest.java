@@ -74,6 +74,31 @@ class NewCommandTest extends CommandLineTest {
     }
 
     @Test
+    void projectNamesTheRepositoryOfAnArchiveButNoneOfAClone() throws Exception {
+        var archive = folder().resolve("R&D 100%");
+        Files.createDirectories(archive.resolve("repository/dev/gyre"));
+        var workbench = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dgyre.home=" + archive.resolve("maelstrom-bin"),
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        Maelstrom.class.getName(),
+                        "new",
+                        folder().resolve("of-archive").toString())
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(workbench.getInputStream()).asString(StandardCharsets.UTF_8).contains("mirror");
+        assertThat(workbench.waitFor()).isZero();
+        assertThat(folder().resolve("of-archive/pom.xml"))
+                .content()
+                .contains("<url>file://" + folder() + "/R&amp;D%20100%25/repository</url>");
+        assertThat(command("new FOLDER/of-clone")).isZero();
+        assertThat(folder().resolve("of-clone/pom.xml")).content().doesNotContain("<repositories>");
+    }
+
+    @Test
     void launcherStartsJavaFromAnyFolderAndKeepsStdoutForTheNode() throws Exception {
         var project = folder().resolve("with space/my-node");
         assertThat(run("new", project.toString())).isZero();

@@ -1,0 +1,82 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<!-- The archive has the layout of a checkout, so that the paths in the manual hold for both. The modes are fixed, so that
+     the archive does not depend on the umask. -->
+<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/ASSEMBLY/2.2.0 https://maven.apache.org/xsd/assembly-2.2.0.xsd">
+  <id>archive</id>
+  <formats>
+    <format>tar.gz</format>
+  </formats>
+  <files>
+    <file>
+      <source>install.xml</source>
+      <destName>pom.xml</destName>
+      <filtered>true</filtered>
+      <fileMode>0644</fileMode>
+    </file>
+  </files>
+  <fileSets>
+    <fileSet>
+      <directory>../..</directory>
+      <outputDirectory/>
+      <fileMode>0755</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>%regex[maelstrom-bin/[a-z-]+]</include>
+        <include>examples/deploy/kv</include>
+      </includes>
+      <excludes>
+        <exclude>%regex[maelstrom-bin/(archive|programs|src|store)]</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>../..</directory>
+      <outputDirectory/>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <includes>
+        <include>maelstrom-bin/launch.sh</include>
+        <include>maelstrom-bin/programs</include>
+        <include>maelstrom-bin/*.options</include>
+        <include>maelstrom-bin/training/*</include>
+        <include>maelstrom-bin/target/gyre-maelstrom-${project.version}.jar</include>
+        <include>maelstrom-bin/target/lib/*.jar</include>
+        <include>LICENSE</include>
+        <include>README.org</include>
+        <include>docs/**</include>
+        <!-- The files that the README and the manual refer to. -->
+        <include>ARCHITECTURE.md</include>
+        <include>HACKING.md</include>
+        <include>api/*</include>
+        <include>bench/src/main/java/dev/gyre/bench/nexmark/queries/*</include>
+        <include>bench/src/main/java/dev/gyre/bench/stateful/tables/SalesJob.java</include>
+        <include>connectors/kubernetes/chart/**</include>
+        <include>connectors/orders/README.org</include>
+        <include>connectors/orders/src/main/**</include>
+        <include>examples/deploy/*</include>
+        <include>examples/spring-scheduler/README.md</include>
+        <include>examples/spring-scheduler/pom.xml</include>
+        <include>examples/spring-scheduler/src/**</include>
+        <include>examples/src/main/**</include>
+        <include>monitoring/alerts.yml</include>
+        <include>monitoring/dashboard.json</include>
+        <include>raft/src/test/java/dev/gyre/raft/RaftSessionsPageTest.java</include>
+        <include>stream/src/test/java/dev/gyre/stream/testing/RemoteSource.java</include>
+        <include>stream/src/test/java/dev/gyre/stream/testing/ShardReader.java</include>
+        <include>stream/src/test/java/dev/gyre/stream/writeahead/LineSink.java</include>
+      </includes>
+      <excludes>
+        <exclude>examples/deploy/kv</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>../../target/repository</directory>
+      <outputDirectory>repository</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+      <excludes>
+        <!-- It has the time of the build, and only version ranges need it. -->
+        <exclude>**/maven-metadata.xml*</exclude>
+      </excludes>
+    </fileSet>
+  </fileSets>
+</assembly>
