@@ -19,7 +19,7 @@ class InstallationTest extends LaunchFixture {
     @Test
     void readOnlyInstallationStartsSilently() throws Exception {
         makeReadOnly();
-        jdk(".jdks/new", "99", "");
+        jdk(".jdks/new", "99", "true");
 
         var ended = run(Map.of("GYRE_NO_CACHE", "1"), script("echo"), "x");
 
