@@ -65,8 +65,8 @@
     <!-- A fixed time stamp makes the jars reproducible: the same sources give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>21</maven.compiler.release>
-    <jackson.version>2.22.3</jackson.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <jackson.version>2.22.4</jackson.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jctools.version>4.0.7</jctools.version>
     <netty.version>4.2.21.Final</netty.version>
@@ -848,6 +848,7 @@
               dev.gyre.workloads.sweep, dev.gyre.workloads.text,
               dev.gyre.core.codec, dev.gyre.core.config, dev.gyre.core.disk, dev.gyre.core.explain,
               dev.gyre.core.harness, dev.gyre.core.health, dev.gyre.core.host.realtime, dev.gyre.core.inspection,
+              dev.gyre.core.library, dev.gyre.core.log,
               dev.gyre.core.loop, dev.gyre.core.page, dev.gyre.core.types, dev.gyre.formats.mapping,
               dev.gyre.net.training, dev.gyre.raft.admin, dev.gyre.raft.catalogue,
               dev.gyre.raft.engine, dev.gyre.stream.monitor,

@@ -41,6 +41,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+      <version>3.25.5</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Debezium runs on a class path of its own; see debezium/pom.xml. -->
     <dependency>
       <groupId>io.debezium</groupId>

@@ -80,10 +80,16 @@ module dev.gyre.core {
             dev.gyre.postgres;
     exports dev.gyre.core.log to
             dev.gyre.admin,
+            dev.gyre.jdbc,
+            dev.gyre.kafka,
             dev.gyre.maelstrom,
             dev.gyre.net,
+            dev.gyre.operator,
+            dev.gyre.postgres,
             dev.gyre.raft,
+            dev.gyre.registry,
             dev.gyre.replica,
+            dev.gyre.rocksdb,
             dev.gyre.stream;
     exports dev.gyre.core.loop to
             dev.gyre.admin,

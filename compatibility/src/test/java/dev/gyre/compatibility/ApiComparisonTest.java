@@ -3,6 +3,7 @@ package dev.gyre.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.gyre.compatibility.ApiComparison.Scope;
+import dev.gyre.core.Internal;
 import dev.gyre.testsupport.Slow;
 import java.nio.file.Files;
 import java.nio.file.Path;

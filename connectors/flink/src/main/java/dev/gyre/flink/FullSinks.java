@@ -1,5 +1,6 @@
 package dev.gyre.flink;
 
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.io.Serial;
 import java.util.AbstractMap.SimpleImmutableEntry;
@@ -10,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import org.apache.flink.api.common.functions.AggregateFunction;
 import org.apache.flink.runtime.taskexecutor.GlobalAggregateManager;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One subtask's view of whether some sink behind an exchange has no room until the next checkpoint.
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the task's thread.
  */
 final class FullSinks {
-    private static final Logger log = LoggerFactory.getLogger(FullSinks.class);
+    private static final Logger log = SafeLogger.of(FullSinks.class);
 
     /** The least time between two requests with the same content, and so about how long a source reads on. */
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -1,12 +1,12 @@
 package dev.gyre.flink;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-import org.slf4j.LoggerFactory;
 
 /**
  * Logs what would be the notices in a job's status. A warning is logged when it appears, and at most once a minute while
@@ -24,7 +24,7 @@ final class WarningLog {
 
     /** Creates a log whose lines begin with the name of the job. */
     WarningLog(String job) {
-        this(text -> LoggerFactory.getLogger(FlinkJobs.class).warn("job \"{}\": {}", job, text));
+        this(text -> SafeLogger.of(FlinkJobs.class).warn("job \"{}\": {}", job, text));
     }
 
     WarningLog(Consumer<String> log) {

@@ -1,5 +1,6 @@
 package dev.gyre.flink;
 
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.io.Serial;
 import java.util.Map;
@@ -10,7 +11,6 @@ import org.apache.flink.api.common.TaskInfo;
 import org.apache.flink.api.common.functions.AggregateFunction;
 import org.apache.flink.runtime.taskexecutor.GlobalAggregateManager;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries the watermarks of exchanges back to a source with {@code advanceWhenIdle}, which must not advance while another
@@ -26,7 +26,7 @@ final class WatermarkFeedback {
     /** The interval between requests. The source tolerates the delay of about five. */
     static final long INTERVAL_MILLIS = 100;
 
-    private static final Logger log = LoggerFactory.getLogger(WatermarkFeedback.class);
+    private static final Logger log = SafeLogger.of(WatermarkFeedback.class);
 
     private final GlobalAggregateManager jobManager;
     private final String aggregate;

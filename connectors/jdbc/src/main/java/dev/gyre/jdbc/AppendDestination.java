@@ -1,6 +1,7 @@
 package dev.gyre.jdbc;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.writeahead.Destination;
@@ -18,7 +19,6 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A table that receives each row or deletion exactly once, in one transaction with the writer's mark in the {@link CommitTable}.
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * written with the current statement. Otherwise it is written as that program would have.
  */
 final class AppendDestination implements Destination<Row> {
-    private static final Logger log = LoggerFactory.getLogger(AppendDestination.class);
+    private static final Logger log = SafeLogger.of(AppendDestination.class);
 
     /** How many rows are reported at a time when all are refused. They are held in memory until they are dealt with. */
     private static final int MAX_CULPRITS = 1_000;

@@ -1,11 +1,11 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.core.log.SafeLogger;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Provides the connection for one transaction after another, to a single thread.
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * behaviour: it wraps the driver's connection, and leaves that open when the wrapper is closed.
  */
 final class ConnectionLease {
-    private static final Logger log = LoggerFactory.getLogger(ConnectionLease.class);
+    private static final Logger log = SafeLogger.of(ConnectionLease.class);
 
     private final DataSource database;
     private @Nullable Connection connection;

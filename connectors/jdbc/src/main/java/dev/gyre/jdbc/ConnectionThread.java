@@ -1,5 +1,6 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.core.log.SafeLogger;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.ExecutionException;
@@ -11,7 +12,6 @@ import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A database connection with a thread that executes tasks on it, so that workers do not block.
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * may have been stale. After any other failure all later tasks fail too, and the job restarts from its last snapshot.
  */
 final class ConnectionThread implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(ConnectionThread.class);
+    private static final Logger log = SafeLogger.of(ConnectionThread.class);
 
     /** How long an idle thread lives, and thus how long it can keep the JVM alive after a job that was not closed. */
     private static final long IDLE_SECONDS = 1;

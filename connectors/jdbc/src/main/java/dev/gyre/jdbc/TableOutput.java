@@ -1,6 +1,7 @@
 package dev.gyre.jdbc;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.writeahead.RefusalException;
 import dev.gyre.stream.writeahead.RefusedRecord;
@@ -9,11 +10,10 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The table of a sink together with its table of dead letters, as both appends and upserts write them. */
 final class TableOutput {
-    private static final Logger log = LoggerFactory.getLogger(TableOutput.class);
+    private static final Logger log = SafeLogger.of(TableOutput.class);
 
     private final RowLayout layout;
     private final Optional<DeadLetterTable> deadLetters;

@@ -1,5 +1,6 @@
 package dev.gyre.jdbc;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.Sink;
 import dev.gyre.stream.api.SinkEnvironment;
 import dev.gyre.stream.api.SinkFinding;
@@ -17,7 +18,6 @@ import java.util.UUID;
 import java.util.concurrent.Future;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A writer that upserts and deletes rows by their keys. It collects the next batch while one is in flight.
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>A snapshot is committed only after all rows that precede it have been written, so none is lost.
  */
 final class UpsertWriter<T> implements Sink.Writer<T> {
-    private static final Logger log = LoggerFactory.getLogger(UpsertWriter.class);
+    private static final Logger log = SafeLogger.of(UpsertWriter.class);
 
     /** The number of collected rows at which the writer applies backpressure. More would not be faster. */
     private static final int MAX_ROWS = 10_000;

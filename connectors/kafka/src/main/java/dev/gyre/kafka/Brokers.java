@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.log.SafeLogger;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -31,11 +32,10 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The administrative requests that the connector makes. Each method blocks, and throws Kafka's own exceptions. */
 final class Brokers implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Brokers.class);
+    private static final Logger log = SafeLogger.of(Brokers.class);
 
     /** How much longer than its own timeout a request may take before the client itself is considered broken. */
     private static final int TIMEOUT_FACTOR = 3;

@@ -1,6 +1,7 @@
 package dev.gyre.kafka;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.connector.BackgroundThread;
 import java.time.Duration;
@@ -28,7 +29,6 @@ import org.apache.kafka.common.errors.WakeupException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The task that fetches all partitions of one worker with one consumer. The consumer is assigned its partitions and
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * that one is held back. It is then <em>parked</em>: its surplus is dropped, and it is unassigned until it has room.
  */
 final class ConsumerThread implements BackgroundThread.Task {
-    private static final Logger log = LoggerFactory.getLogger(ConsumerThread.class);
+    private static final Logger log = SafeLogger.of(ConsumerThread.class);
 
     /** The timeout of a poll. It can be long, because every change wakes the consumer. */
     private static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);

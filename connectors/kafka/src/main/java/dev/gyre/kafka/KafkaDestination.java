@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.writeahead.Destination;
 import dev.gyre.stream.writeahead.StoredBatch;
@@ -14,7 +15,6 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The brokers as the destination of one exactly-once writer.
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * it has neither a mark nor a {@linkplain Receipts receipt} later, the brokers have deleted them.
  */
 final class KafkaDestination implements Destination<ProducerRecord<byte[], byte[]>> {
-    private static final Logger log = LoggerFactory.getLogger(KafkaDestination.class);
+    private static final Logger log = SafeLogger.of(KafkaDestination.class);
 
     /** How often an idle writer commits its mark again. By default, brokers delete an offset after a week. */
     private static final Duration RENEWAL = Duration.ofMinutes(10);

@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.writeahead.RefusalException;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,6 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A transactional producer that records how far a writer's batches have been written.
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * <p>All methods block, and throw Kafka's own exceptions.
  */
 final class Ledger implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(Ledger.class);
+    private static final Logger log = SafeLogger.of(Ledger.class);
 
     /** The timeout for closing the clients, which have nothing important in flight by then. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);

@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.log.SafeLogger;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -8,11 +9,10 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.serialization.Deserializer;
 import org.apache.kafka.common.serialization.Serializer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The serializers of one writer, or the deserializers of one reader. It configures them, and closes them together. */
 final class OpenSerdes implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(OpenSerdes.class);
+    private static final Logger log = SafeLogger.of(OpenSerdes.class);
 
     private final ClientProperties properties;
     private final List<Closeable> open = new ArrayList<>();

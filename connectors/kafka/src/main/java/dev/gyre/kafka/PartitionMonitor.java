@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.connector.BackgroundThread;
@@ -20,7 +21,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The task that asks the brokers, once a second, what a consumer does not reveal about a worker's partitions: whether
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * the monitor keeps trying.
  */
 final class PartitionMonitor implements BackgroundThread.Task {
-    private static final Logger log = LoggerFactory.getLogger(PartitionMonitor.class);
+    private static final Logger log = SafeLogger.of(PartitionMonitor.class);
 
     /** The pause between two checks, which is how stale the lag and the status of a partition may be. */
     static final Duration INTERVAL = Duration.ofSeconds(1);

@@ -1,5 +1,6 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.connector.BackgroundThread;
 import dev.gyre.stream.writeahead.RefusalHandler;
 import dev.gyre.stream.writeahead.RefusedRecord;
@@ -28,7 +29,6 @@ import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The task that sends an at-least-once writer's batches with a non-transactional producer. Sending needs its own thread
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * later records that have the same keys, so that the last record of each key is still the newest.
  */
 final class ProducerThread implements BackgroundThread.Task {
-    private static final Logger log = LoggerFactory.getLogger(ProducerThread.class);
+    private static final Logger log = SafeLogger.of(ProducerThread.class);
 
     /** The pause of an idle thread, which a new batch ends early. */
     private static final Duration IDLE_PAUSE = Duration.ofMinutes(1);

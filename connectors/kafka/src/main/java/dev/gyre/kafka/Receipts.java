@@ -1,10 +1,10 @@
 package dev.gyre.kafka;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.writeahead.StoredBatch;
 import java.util.OptionalLong;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the groups of ledgers that a job has finished with, and keeps their marks as receipts.
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>All methods block, and throw Kafka's own exceptions.
  */
 record Receipts(Brokers brokers) {
-    private static final Logger log = LoggerFactory.getLogger(Receipts.class);
+    private static final Logger log = SafeLogger.of(Receipts.class);
 
     private static final String INFIX = "-wrote-";
 

@@ -1,12 +1,12 @@
 package dev.gyre.kafka;
 
 import dev.gyre.core.Problem;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.OperatorProblem;
 import java.time.Duration;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The check of one partition for tombstones that compaction has removed before they were read. Thread-safe.
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * either order. Overwritten values and transactions leave gaps too, so the finding is a notice and not a failure.
  */
 final class TombstoneWatch {
-    private static final Logger log = LoggerFactory.getLogger(TombstoneWatch.class);
+    private static final Logger log = SafeLogger.of(TombstoneWatch.class);
 
     /** The least time between two updates of the horizon, because a transactional topic has gaps all the time. */
     private static final Duration INTERVAL = Duration.ofMinutes(1);

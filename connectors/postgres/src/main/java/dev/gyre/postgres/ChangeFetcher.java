@@ -1,5 +1,6 @@
 package dev.gyre.postgres;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.api.OperatorProblem;
 import dev.gyre.stream.api.PermanentFailure;
 import dev.gyre.stream.api.ReadStatus;
@@ -14,11 +15,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import org.postgresql.replication.PGReplicationStream;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The task of a reader's background thread. It loads the tables, follows the log, and reconnects after an outage. */
 record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements BackgroundThread.Task {
-    private static final Logger log = LoggerFactory.getLogger(ChangeFetcher.class);
+    private static final Logger log = SafeLogger.of(ChangeFetcher.class);
 
     private static final Duration RETRY = Duration.ofMillis(500);
     private static final Duration POLL = Duration.ofMillis(5);

@@ -1,5 +1,6 @@
 package dev.gyre.postgres;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.connector.BackgroundThread;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -10,7 +11,6 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.PGConnection;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The objects that a reader without a position creates in the database: a publication, triggers and a slot. They are removed
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * <p>The reader's background thread creates the objects, and another thread removes them after that one has ended.
  */
 final class Setup {
-    private static final Logger log = LoggerFactory.getLogger(Setup.class);
+    private static final Logger log = SafeLogger.of(Setup.class);
 
     private static final String LOCK_KEY = "hashtextextended('gyre slot ' || ?, 0)";
 

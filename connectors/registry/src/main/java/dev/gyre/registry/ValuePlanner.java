@@ -1,5 +1,6 @@
 package dev.gyre.registry;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.formats.mapping.DataType;
 import dev.gyre.formats.mapping.Layout;
 import dev.gyre.formats.mapping.Mapping;
@@ -9,14 +10,13 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The planner for messages that each hold one value of a Java type. A single record may be named differently from its schema, unless the
  * program asks otherwise, or the schema has another message with the record's name.
  */
 final class ValuePlanner implements SchemaLanguage.Planner {
-    private static final Logger log = LoggerFactory.getLogger(ValuePlanner.class);
+    private static final Logger log = SafeLogger.of(ValuePlanner.class);
 
     private final DataType type;
     private final boolean matchesNames;

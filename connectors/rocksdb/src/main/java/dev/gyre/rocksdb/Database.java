@@ -3,6 +3,7 @@ package dev.gyre.rocksdb;
 import static dev.gyre.stream.rows.RowsReference.RANGE_BYTES;
 
 import dev.gyre.core.StorageException;
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.rows.RowCursor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,7 +28,6 @@ import org.rocksdb.Slice;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One RocksDB instance in a directory of its own. This is the only class that calls RocksDB. It is thread-safe, but
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * that state which has lost a write cannot reach a snapshot.
  */
 final class Database implements AutoCloseable, RowCursor.Source {
-    private static final Logger log = LoggerFactory.getLogger(Database.class);
+    private static final Logger log = SafeLogger.of(Database.class);
 
     /** A batch is written early at this size, since it is a copy outside of every budget. */
     private static final int MAX_BATCH_BYTES = 1 << 20;

@@ -1,5 +1,6 @@
 package dev.gyre.rocksdb;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.stream.rows.DatabaseImage;
 import dev.gyre.stream.state.DiskState;
 import java.io.IOException;
@@ -11,11 +12,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A cache of files in a directory of its own. It begins with the files that the caches of killed processes have left. */
 final class LinkedFiles implements DiskState.FileCache {
-    private static final Logger log = LoggerFactory.getLogger(LinkedFiles.class);
+    private static final Logger log = SafeLogger.of(LinkedFiles.class);
 
     private final Path parent;
     private final Cleaner cleaner;

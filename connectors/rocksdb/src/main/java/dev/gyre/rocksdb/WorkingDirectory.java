@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.gyre.core.disk.FileTrees;
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The directory of one database: a new one under the configured parent, which only its owner can read.
@@ -36,7 +36,7 @@ final class WorkingDirectory implements AutoCloseable {
     /** Is written once the lock is held, so that a directory which is being created does not look abandoned. */
     static final String NOTICE = "Working files of a Gyre job. They are not needed once its process has ended.\n";
 
-    private static final Logger log = LoggerFactory.getLogger(WorkingDirectory.class);
+    private static final Logger log = SafeLogger.of(WorkingDirectory.class);
 
     /** The directories of this process. Merely opening and closing their markers would release the locks. */
     private static final Set<Path> OWN = new HashSet<>();

@@ -3,22 +3,21 @@ package dev.gyre.core.codec;
 import com.fasterxml.jackson.core.Version;
 import com.fasterxml.jackson.core.json.PackageVersion;
 import dev.gyre.core.library.Library;
+import dev.gyre.core.log.SafeLogger;
 import java.util.Optional;
-import org.slf4j.LoggerFactory;
 
 /** Refuses a Jackson that is too old. A framework may select one, which would otherwise fail only in rare cases. */
 final class JacksonVersion {
     /** {@link TrustedJson} needs {@code NumberTypeFP}. */
     private static final Library JACKSON =
-            new Library("Jackson", "2.17", "com.fasterxml.jackson:jackson-bom", "2.22.3", "jackson-bom.version");
+            new Library("Jackson", "2.17", "com.fasterxml.jackson:jackson-bom", "2.22.4", "jackson-bom.version");
 
     private static final Version CORE = PackageVersion.VERSION;
     private static final Version DATABIND = com.fasterxml.jackson.databind.cfg.PackageVersion.VERSION;
 
     static {
         mismatch(CORE, DATABIND)
-                .ifPresent(
-                        warning -> LoggerFactory.getLogger(JacksonVersion.class).warn(warning));
+                .ifPresent(warning -> SafeLogger.of(JacksonVersion.class).warn(warning));
     }
 
     private JacksonVersion() {}

@@ -1,5 +1,6 @@
 package dev.gyre.core.disk;
 
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -10,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The operations that make the names of files survive a power loss. All methods block.
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * Windows, and some mounted ones have no sync for folders. There, names are as durable as the file system makes them.
  */
 public final class DurableFiles {
-    private static final Logger log = LoggerFactory.getLogger(DurableFiles.class);
+    private static final Logger log = SafeLogger.of(DurableFiles.class);
 
     private DurableFiles() {}
 

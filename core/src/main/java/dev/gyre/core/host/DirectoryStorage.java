@@ -11,6 +11,7 @@ import dev.gyre.core.StorageException.Kind;
 import dev.gyre.core.StorageFile;
 import dev.gyre.core.disk.DiskError;
 import dev.gyre.core.disk.DurableFiles;
+import dev.gyre.core.log.SafeLogger;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
@@ -25,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@link Storage} in a folder of the local file system. Hosts create one for each node that has a data folder, so a
@@ -47,7 +47,7 @@ public final class DirectoryStorage implements Storage, AutoCloseable {
     /** The lock file. Its leading dot keeps it from colliding with a file of the node. */
     private static final String LOCK = ".lock";
 
-    private static final Logger log = LoggerFactory.getLogger(DirectoryStorage.class);
+    private static final Logger log = SafeLogger.of(DirectoryStorage.class);
 
     private final Path folder;
     private final Consumer<Runnable> syncs;

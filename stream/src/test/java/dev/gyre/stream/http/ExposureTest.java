@@ -25,8 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ExposureTest {
     private static Job job(Consumer<String> action) {
         return Job.named(
-                "words",
-                flow -> flow.source("words", Sources.of(List.of("a"))).sink("out", Sinks.forEach(action)));
+                "words", flow -> flow.source("words", Sources.of(List.of("a"))).sink("out", Sinks.forEach(action)));
     }
 
     /** Serves a job without authentication. */

@@ -57,7 +57,9 @@ public final class ReleasedEngine extends URLClassLoader {
         Files.writeString(
                 copier,
                 Files.readString(copier)
-                        .replace("defineHiddenClass(bytes.readAllBytes(), true).lookupClass()", "ensureInitialized(original)"));
+                        .replace(
+                                "defineHiddenClass(bytes.readAllBytes(), true).lookupClass()",
+                                "ensureInitialized(original)"));
         var classPath = System.getProperty("java.class.path");
         var classes = builder.compile(
                 adaptedSimulation(folder), classPath, folder, "-sourcepath", SOURCES, "-Xprefer:source");

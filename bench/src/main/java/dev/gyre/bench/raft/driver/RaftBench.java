@@ -21,8 +21,7 @@ import picocli.CommandLine.Option;
 /** The {@code bench/run raft} benchmark. Measures three-replica groups of Gyre. */
 @Command(
         name = "bench/run raft",
-        description =
-                "Measures the Raft log: throughput and latency of three replicas, without a client.")
+        description = "Measures the Raft log: throughput and latency of three replicas, without a client.")
 public final class RaftBench extends AbstractBenchCommand {
     /** How replicas reach each other. */
     enum Transport {
@@ -35,9 +34,8 @@ public final class RaftBench extends AbstractBenchCommand {
 
     @Option(
             names = "--transport",
-            description =
-                    "local: all replicas in one JVM, which pass messages by reference (default);"
-                            + " tcp: one JVM per replica.")
+            description = "local: all replicas in one JVM, which pass messages by reference (default);"
+                    + " tcp: one JVM per replica.")
     private Transport transport = Transport.LOCAL;
 
     @Option(names = "--mode", split = ",", description = "Log storage: memory, durable (default: both).")

@@ -8,7 +8,6 @@ import dev.gyre.bench.raft.RaftContender;
 import dev.gyre.bench.raft.gyre.GyreRaft;
 import java.io.PrintStream;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 
 /** A printer that writes results as plain text as they arrive. */

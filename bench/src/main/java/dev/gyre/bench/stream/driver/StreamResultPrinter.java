@@ -9,10 +9,8 @@ import dev.gyre.bench.stream.Workload;
 import dev.gyre.bench.stream.gyre.SnapshotStoreVariant;
 import java.io.PrintStream;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** A printer that writes results as plain text as they arrive. */
 final class StreamResultPrinter {
@@ -73,9 +71,11 @@ final class StreamResultPrinter {
 
     /** Prints the ratios to an older commit, and the cost of each place in which three nodes can keep snapshots. */
     void end() {
-        rows.stream().filter(StreamResultPrinter::isOurs).forEach(ours -> BaselineClassPath.withTwin(ours.name()).stream()
-                .skip(1)
-                .forEach(twin -> named(twin).ifPresent(old -> ratio(ours, old))));
+        rows.stream()
+                .filter(StreamResultPrinter::isOurs)
+                .forEach(ours -> BaselineClassPath.withTwin(ours.name()).stream()
+                        .skip(1)
+                        .forEach(twin -> named(twin).ifPresent(old -> ratio(ours, old))));
         var three = named(SnapshotStoreVariant.NAME);
         rows.stream()
                 .filter(row -> isThree(row) && !row.name().equals(SnapshotStoreVariant.NAME))

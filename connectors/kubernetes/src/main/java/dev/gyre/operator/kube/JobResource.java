@@ -1,5 +1,6 @@
 package dev.gyre.operator.kube;
 
+import dev.gyre.core.log.SafeLogger;
 import dev.gyre.operator.api.GyreJob;
 import dev.gyre.operator.api.JobStatus;
 import dev.gyre.operator.api.SavepointHistory;
@@ -17,11 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes the status, the scale and the events of a job's resource during one reconciliation. */
 public final class JobResource {
-    private static final Logger LOG = LoggerFactory.getLogger(JobResource.class);
+    private static final Logger LOG = SafeLogger.of(JobResource.class);
 
     private final KubernetesClient client;
     private GyreJob job;
