@@ -132,11 +132,13 @@ record Twist<M, S>(Class<M> payloads, ServiceFactory<M, S> right) {
         return new Program<>(payloads, node -> {
             var twist = twists.get();
             var service = right.create(node);
-            return (event, network) -> service.step(
-                    event instanceof Event.Received<M, S>(var message)
-                            ? new Event.Received<>(changed(message, twist))
-                            : event,
-                    network);
+            return (event, network) -> {
+                if (event instanceof Event.Received<M, S>(var message)) {
+                    service.step(new Event.Received<>(changed(message, twist)), network);
+                } else {
+                    service.step(event, network);
+                }
+            };
         });
     }
 
