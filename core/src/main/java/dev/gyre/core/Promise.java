@@ -37,10 +37,11 @@ import org.jspecify.annotations.Nullable;
  *       it. A derived promise completes with {@link ErrorCode#CRASH}, and the other callbacks still run.
  * </ul>
  *
- * <p>An error is not lost in callbacks that never use their parameter, such as {@code done -> network.reply(…)}. If a
- * request that is still unanswered has only such callbacks for an {@code RpcError} that was thrown in its chain, they
- * are skipped, and the error answers the request. If the error is received or sent in any other way, they run too, at
- * the latest after the current event. This also holds for the errors among the outcomes of {@link #all}.
+ * <p>Examine the outcome in every callback that reports a success, if only with {@link Outcome#orThrow}. A callback that
+ * never uses its parameter runs after a failure too, with one exception. If a request is still unanswered, and has only
+ * such callbacks for an {@code RpcError} that its own chain has thrown, they are skipped, and the error answers the
+ * request. If the error is received or sent in any other way, they run, at the latest after the current event. This
+ * also holds for the errors among the outcomes of {@link #all}.
  *
  * <p>Outside a node, such as in the scenario of a simulation, there is no request to answer. The exception is thrown
  * instead by the method that ran the callback.
@@ -177,6 +178,9 @@ public final class Promise<T> {
                     + outcome.getClass().getSimpleName());
         }
         outcome = result;
+        if (thrown == null && !(result instanceof Outcome.Ok)) {
+            thrown = ThrownError.ifForwarded(result);
+        }
         var callback = first;
         first = null;
         last = null;
@@ -410,6 +414,9 @@ public final class Promise<T> {
 
         /** Whether a thrown error has skipped a callback of this scope. */
         boolean hasSkipped;
+
+        /** The thrown error that this scope has read last. It may be forwarded to a promise of the service's own. */
+        @Nullable RpcError lastRead;
 
         /** Creates a scope. */
         protected Scope() {}

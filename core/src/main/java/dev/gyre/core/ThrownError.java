@@ -53,6 +53,13 @@ final class ThrownError {
         return new ThrownError(new Origin(crash), false);
     }
 
+    /** Returns a thrown error if the current scope has read it, and now completes another promise with it. */
+    static @Nullable ThrownError ifForwarded(Outcome<?> result) {
+        var scope = Scope.current();
+        var read = scope == null ? null : scope.lastRead;
+        return read != null && result.equals(Outcome.of(read)) ? new ThrownError(new Origin(read), false) : null;
+    }
+
     /** Returns the first error that the current scope has not read, for a promise whose value contains all of them. */
     static @Nullable ThrownError among(Stream<@Nullable ThrownError> errors) {
         return errors.filter(each -> each != null && each.isUnreadIn(Scope.current()))
@@ -90,6 +97,9 @@ final class ThrownError {
         if (belongsTo(receiver)) {
             isHandled = true;
             release();
+            if (receiver != null && receiver.owesReply()) {
+                receiver.lastRead = origin.error;
+            }
         }
     }
 

@@ -11,6 +11,7 @@ public enum End {
     IGNORE_IN_A_VARIABLE(false),
     IGNORE_IN_A_CLASS(false),
     IGNORE_IN_A_METHOD(false),
+    IGNORE_IN_ANOTHER_CLASS(false),
     TEST(true),
     TEST_IN_A_CONDITIONAL(true),
     TEST_IN_A_CLASS(true),
@@ -28,6 +29,7 @@ public enum End {
     }
 
     /** Appends the callback, which runs {@code effect} whatever the outcome is. */
+    @SuppressWarnings("UnnecessaryMethodReference") // one of the ways
     public void append(Promise<?> chain, Runnable effect) {
         switch (this) {
             case IGNORE -> chain.whenDone(outcome -> effect.run());
@@ -43,6 +45,7 @@ public enum End {
             }
             case IGNORE_IN_A_CLASS -> chain.whenDone(new Ignoring(effect));
             case IGNORE_IN_A_METHOD -> new Ignoring(effect).appendTo(chain);
+            case IGNORE_IN_ANOTHER_CLASS -> chain.whenDone(new Ignoring(effect)::accept);
             case TEST -> chain.whenDone(outcome -> run(effect, outcome instanceof Outcome.Ok));
             case TEST_IN_A_CONDITIONAL ->
                 chain.whenDone(reads ? outcome -> run(effect, outcome instanceof Outcome.Ok) : outcome -> effect.run());

@@ -49,6 +49,19 @@ public record ReleaseBuilder(String commit) {
                 }
             }
         }
+        avoidCompilerCrash(work.resolve("raft/src/main/java/dev/gyre/raft/storage/BackgroundFileWork.java"));
+    }
+
+    /** Moves a switch expression of the releases up to 0.4.0 out of a method's argument, where it crashes javac 21. */
+    private static void avoidCompilerCrash(Path source) throws IOException {
+        if (Files.exists(source)) {
+            Files.writeString(
+                    source,
+                    Files.readString(source)
+                            .replaceFirst(
+                                    "(?s)promise\\.complete\\(\\s*(switch .*?})\\)",
+                                    "{ Outcome<T> result = $1; promise.complete(result); }"));
+        }
     }
 
     /** Returns the Java sources below a folder, without the module descriptor. */

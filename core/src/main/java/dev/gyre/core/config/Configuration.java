@@ -177,7 +177,7 @@ public final class Configuration {
      */
     public void refuseVariablesFor(Map<Setting, String> lacking) {
         new TreeMap<>(variables)
-                .forEach((name, value) -> IgnoredSettings.meantBy(name)
+                .forEach((name, value) -> IgnoredSettings.meantBy(name, value)
                         .filter(meant -> lacking.containsKey(meant) && !listed.contains(meant.flag()))
                         .filter(meant -> IgnoredSettings.asksForSecurity(name, value, meant))
                         .ifPresent(meant -> {

@@ -192,7 +192,7 @@ final class IgnoredSettings {
     List<String> checkVariables(Map<String, String> variables) {
         var misspelt = new ArrayList<String>();
         new TreeMap<>(variables).forEach((name, value) -> {
-            var meant = meantBy(name).orElse(null);
+            var meant = meantBy(name, value).orElse(null);
             if (meant == null || meant.variables().contains(name)) {
                 return;
             }
@@ -206,8 +206,8 @@ final class IgnoredSettings {
         return misspelt;
     }
 
-    /** Returns the setting that a variable names or resembles. */
-    static Optional<Setting> meantBy(String variable) {
+    /** Returns the setting that a variable names or resembles, or that any file among the variables for security stands for. */
+    static Optional<Setting> meantBy(String variable, String value) {
         if (!variable.regionMatches(true, 0, PREFIX, 0, PREFIX.length())) {
             return Optional.empty();
         }
@@ -224,7 +224,19 @@ final class IgnoredSettings {
                 .map(known::get)
                 .or(() -> Setting.all().stream()
                         .filter(setting -> setting.isForSecurity() && Spelling.includes(flag, setting.key()))
-                        .findFirst());
+                        .findFirst())
+                .or(() -> settingOfFamily(flag).filter(setting -> fits(setting, value)));
+    }
+
+    private static Optional<Setting> settingOfFamily(String flag) {
+        if (flag.matches("--(tls|ssl)-.*")) {
+            return Optional.of(Setting.TLS_CERT);
+        }
+        return flag.matches("--(auth.*|tokens(-.*)?)") ? Optional.of(Setting.AUTH_TOKENS) : Optional.empty();
+    }
+
+    private static boolean fits(Setting setting, String value) {
+        return setting.form().fits(Values.expandHome(ConfigFile.unquote(value)));
     }
 
     /**
@@ -234,8 +246,7 @@ final class IgnoredSettings {
     static boolean asksForSecurity(String variable, String value, Setting meant) {
         return meant.isForSecurity()
                 && !value.isBlank()
-                && (Spelling.isSlip(variable.substring(PREFIX.length()), meant.key())
-                        || meant.form().fits(Values.expandHome(ConfigFile.unquote(value))));
+                && (Spelling.isSlip(variable.substring(PREFIX.length()), meant.key()) || fits(meant, value));
     }
 
     /** One network flag may be the service's own. A list of peers, or a node id with another flag, is not. */

@@ -1,18 +1,20 @@
 package dev.gyre.core.inspection;
 
 import dev.gyre.core.Promise;
-import dev.gyre.core.inspection.ClassFile.Lambda;
+import dev.gyre.core.inspection.ClassFile.Member;
+import dev.gyre.core.inspection.ClassFile.Site;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Recognizes the functions of an application that never use their argument, by their class files. Running a function
  * cannot show that, because {@code outcome instanceof Outcome.Ok} leaves no trace.
  *
  * <p>The class of a lambda does not reveal its body, only the class that has created it and the types that it captures.
- * If several lambdas of that class fit, the line that passes the lambda to the promise selects among them. The answer
+ * If several lambdas of that class fit, the place that passes the lambda to the promise selects among them. The answer
  * is true only if it holds for all that remain.
  */
 public final class Callbacks {
@@ -62,32 +64,37 @@ public final class Callbacks {
         var fitting = file.lambdas().stream()
                 .filter(lambda -> lambda.descriptor().equals(descriptor))
                 .toList();
-        int line = callingLine(file.name().replace('/', '.'));
-        var passedHere =
-                fitting.stream().filter(lambda -> lambda.passedAtLine() == line).toList();
+        var caller = callingSite(file.name().replace('/', '.'));
+        var passedHere = fitting.stream()
+                .filter(lambda -> caller.isPresent() && lambda.passedAt().equals(caller))
+                .toList();
         var candidates = passedHere.isEmpty() ? fitting : passedHere;
-        return !candidates.isEmpty() && candidates.stream().allMatch(lambda -> ignores(file, lambda));
+        return !candidates.isEmpty()
+                && candidates.stream().allMatch(lambda -> bodyIgnores(function, file, lambda.body()));
     }
 
-    /** Returns the line at which a class is calling the promise, or a negative number if the caller is another class. */
-    private static int callingLine(String className) {
+    /** Returns where a class is calling the promise, or empty if the caller is another class. */
+    private static Optional<Site> callingSite(String className) {
         return StackWalker.getInstance()
                 .walk(frames -> frames.dropWhile(frame -> !isPromise(frame))
                         .dropWhile(Callbacks::isPromise)
                         .findFirst())
                 .filter(caller -> caller.getClassName().equals(className))
-                .map(StackWalker.StackFrame::getLineNumber)
-                .orElse(-1);
+                .map(caller -> new Site(
+                        caller.getMethodName(),
+                        caller.getLineNumber() < 0 ? caller.getByteCodeIndex() : caller.getLineNumber()));
     }
 
     private static boolean isPromise(StackWalker.StackFrame frame) {
         return frame.getClassName().equals(Promise.class.getName());
     }
 
-    private static boolean ignores(ClassFile file, Lambda lambda) {
-        var body = lambda.body().signature();
-        boolean isOverridable = file.ignoringMethods().getOrDefault(body, true);
-        return lambda.body().owner().equals(file.name()) && !isOverridable && ignores(file, body);
+    /** The body of a method reference may be in another class, and counts only if it cannot be overridden. */
+    private static boolean bodyIgnores(Class<?> function, ClassFile creator, Member body) {
+        var owner = body.owner().equals(creator.name()) ? Optional.of(creator) : ClassFile.of(function, body.owner());
+        return owner.filter(file -> !file.ignoringMethods().getOrDefault(body.signature(), true))
+                .filter(file -> ignores(file, body.signature()))
+                .isPresent();
     }
 
     private static boolean ignores(ClassFile file, String method) {

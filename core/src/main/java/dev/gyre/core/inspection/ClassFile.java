@@ -54,7 +54,15 @@ record ClassFile(
      * The creation of a lambda or method reference.
      *
      * @param descriptor has the captured types as its parameters, and the implemented interface as its result
-     * @param passedAtLine the source line of the call whose last argument it is, or 0 if there is none
+     * @param passedAt the call whose last argument it is, if there is one
      */
-    record Lambda(Member body, String descriptor, int passedAtLine) {}
+    record Lambda(Member body, String descriptor, Optional<Site> passedAt) {}
+
+    /**
+     * A place in a method.
+     *
+     * @param position the source line, which instrumentation does not change. In code without lines, it is the offset
+     *     of the instruction
+     */
+    record Site(String method, int position) {}
 }

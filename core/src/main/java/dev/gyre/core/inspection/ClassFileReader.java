@@ -2,6 +2,7 @@ package dev.gyre.core.inspection;
 
 import dev.gyre.core.inspection.ClassFile.Lambda;
 import dev.gyre.core.inspection.ClassFile.Member;
+import dev.gyre.core.inspection.ClassFile.Site;
 import dev.gyre.core.inspection.ClassFile.Use;
 import java.io.IOException;
 import java.lang.constant.MethodTypeDesc;
@@ -85,7 +86,7 @@ final class ClassFileReader {
 
     private ClassFile readClass() throws IOException {
         readConstants();
-        skip(2); // access flags
+        int classFlags = next();
         var name = className(next());
         var supertypes = new ArrayList<String>();
         int superclass = next();
@@ -104,10 +105,15 @@ final class ClassFileReader {
         var ignoring = new LinkedHashMap<String, Boolean>();
         for (var method : members) {
             var signature = method.name + method.descriptor;
-            methods.put(signature, method.code.map(this::readCode).orElse(List.of()));
+            methods.put(
+                    signature,
+                    method.code.map(code -> readCode(method.name, code)).orElse(List.of()));
             method.code.flatMap(this::accessedFields).ifPresent(fields -> accessors.put(signature, fields));
             if (ignoresLastParameter(method)) {
-                ignoring.put(signature, (method.flags & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0);
+                ignoring.put(
+                        signature,
+                        !Modifier.isFinal(classFlags)
+                                && (method.flags & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0);
             }
         }
         var source = attributes.get("SourceFile");
@@ -168,7 +174,7 @@ final class ClassFileReader {
         }
     }
 
-    private List<Use> readCode(int offset) {
+    private List<Use> readCode(String method, int offset) {
         in.position(offset + 4); // after the sizes of the stack and the locals
         int length = in.getInt();
         int start = in.position();
@@ -188,21 +194,25 @@ final class ClassFileReader {
                 var body = followsLambda && descriptor.startsWith(KOTLIN_ADAPTER)
                         ? lambdas.getLast().body()
                         : use.orElseThrow().target();
-                lambdas.add(new Lambda(body, descriptor, lineOfCallAfter(start, pc, lines)));
+                lambdas.add(new Lambda(
+                        body, descriptor, callAfter(start, pc, lines).map(position -> new Site(method, position))));
             }
             followsLambda = isLambda;
         }
         return uses;
     }
 
-    /** Returns the line of the call that directly follows an instruction, or 0 if there is none. */
-    private int lineOfCallAfter(int start, int pc, TreeMap<Integer, Integer> lines) {
+    /** Returns the {@linkplain Site#position position} of the call that directly follows an instruction. */
+    private Optional<Integer> callAfter(int start, int pc, TreeMap<Integer, Integer> lines) {
         int next = pc + instructionLength(start, pc);
         while (opcode(start + next) == GOTO && in.getShort(start + next + 1) > 0) { // leaves a conditional expression
             next += in.getShort(start + next + 1);
         }
-        var entry = opcode(start + next) == INVOKEVIRTUAL ? lines.floorEntry(next) : null;
-        return entry == null ? 0 : entry.getValue();
+        if (opcode(start + next) != INVOKEVIRTUAL) {
+            return Optional.empty();
+        }
+        var line = lines.floorEntry(next);
+        return Optional.of(line == null ? next : line.getValue());
     }
 
     /** Returns whether the last parameter of a method is a reference that its code never loads. */

@@ -262,6 +262,16 @@ class NodeConfigTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"GYRE_TLS_CERTIFICATE", "GYRE_SSL_KEYSTORE", "GYRE_AUTH_FILE", "GYRE_TOKENS"})
+    void anyOtherVariableForSecurityIsRefusedIfItNamesAFile(String name) throws IOException {
+        var environment = Map.of(name, file("").toString());
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> NodeConfig.read(words(SERVER), environment).check())
+                .withMessageContaining(name);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"GYRE", "GYRE_TLS", "GYRE_AUTH", "GYRE_AUTH_TOKENS"})
     void variablesOfAKubernetesServiceAreNotRefused(String service) {
         var environment = Map.of(

@@ -240,6 +240,17 @@ class RequestScopesTest {
     }
 
     @Test
+    void errorThatIsForwardedToAnotherPromiseIsNotAcknowledged() {
+        request("c1", () -> {
+            var own = new Promise<Integer>();
+            shared.then(outcome -> raise(abort)).whenDone(own::complete);
+            End.IGNORE.append(own, acknowledgement());
+        });
+        loop.perform(() -> shared.complete(OK));
+        assertThat(answers()).containsExactly("14");
+    }
+
+    @Test
     void requestWhoseChainHasABugIsNotAcknowledged() {
         request("c1", () -> End.IGNORE.append(shared.map(n -> raise(bug)), acknowledgement()));
         loop.perform(() -> shared.complete(OK));

@@ -14,8 +14,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.ZoneId;
-import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -74,7 +72,7 @@ final class DemoCommand extends Subcommand {
         var node = FlagParsers.executable("--bin", bin == null ? home().resolve(WordCountNodes.EXECUTABLE) : bin);
         var text = file == null ? Optional.<TextInput>empty() : Optional.of(text(file));
         var root = text.isPresent() ? Path.of("") : repository();
-        var folder = StoreFolder.create(store, "demo", ZonedDateTime.now(ZoneId.systemDefault()));
+        var folder = newRunFolder(store, "demo");
         var input = text.isPresent() ? text.get() : TextInput.documentsOf(root, folder.resolve("input"));
         console.print(String.format(
                 Locale.ROOT,

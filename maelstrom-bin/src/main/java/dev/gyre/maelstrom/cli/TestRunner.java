@@ -67,8 +67,8 @@ record TestRunner(Path store, Console console) {
         }
     }
 
-    StoreFolder newFolder(TestSettings settings) throws IOException {
-        return StoreFolder.create(store, settings.workload(), ZonedDateTime.now(ZoneId.systemDefault()));
+    StoreFolder newFolder(TestSettings settings) {
+        return Subcommand.newRunFolder(store, settings.workload());
     }
 
     /**

@@ -144,6 +144,14 @@ class MaelstromTest {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
+    @Test
+    void storeThatCannotBeWrittenIsOneLineThatSaysWhatToDo() throws Exception {
+        Files.createFile(folder.resolve("store"));
+
+        assertThat(run("test", "-w", "echo", "--bin", node())).isEqualTo(254);
+        assertThat(err()).hasLineCount(1).contains("cannot write the results to " + folder.resolve("store"));
+    }
+
     private int run(String... arguments) {
         var console = new Console(print(out), print(err), false);
         return new Maelstrom(console, folder.resolve("store")).run(arguments);
