@@ -37,7 +37,9 @@ class ReleasedProgramsTest {
     @ParameterizedTest
     @MethodSource("dev.gyre.compatibility.Release#recent")
     void testsOfTheTemplatesAndExamplesPass(Release release, @TempDir Path folder) throws Exception {
-        var checkout = new ReleaseBuilder(release.commit()).cached("programs", work -> build(release, work));
+        var builder = new ReleaseBuilder(release.commit());
+        var released = libraries(release.jars());
+        var checkout = builder.cached("programs", work -> build(builder, released, work));
         var classPath = new ArrayList<>(List.of(
                 checkout.resolve("classes"),
                 checkout.resolve("examples/src/test/resources"),
@@ -73,8 +75,8 @@ class ReleasedProgramsTest {
         }
     }
 
-    private static Path build(Release release, Path work) throws IOException, InterruptedException {
-        var builder = new ReleaseBuilder(release.commit());
+    private static Path build(ReleaseBuilder builder, List<Path> libraries, Path work)
+            throws IOException, InterruptedException {
         var checkout = Files.createDirectory(work.resolve("checkout"));
         for (var path : FILES) {
             builder.extract(path, checkout);
@@ -83,7 +85,7 @@ class ReleasedProgramsTest {
         for (var path : SOURCES) {
             sources.addAll(ReleaseBuilder.sourcesIn(checkout.resolve(path)));
         }
-        builder.compile(sources, ClassPath.join(ClassPath.withLibraries(libraries(release.jars()))), checkout);
+        builder.compile(sources, ClassPath.join(ClassPath.withLibraries(libraries)), checkout);
         return checkout;
     }
 

@@ -168,7 +168,8 @@ class RollingUpgradeTest {
     @Slow
     @Test
     void largeStateBecomesBinaryOnlyWhenNoMemberNeedsJson() throws Exception {
-        try (var cluster = new StdioCluster(Release.last(), HostedProgram.LARGE_STATE, folder)) {
+        try (var cluster =
+                new StdioCluster(Release.withFormat(Release.FORMAT_OF_0_3), HostedProgram.LARGE_STATE, folder)) {
             cluster.startReleased();
             var client = new KvClient(cluster);
             var writer = new Writer(cluster.monitor(), cluster::connectedNodes, client::write);

@@ -112,8 +112,11 @@ final class StoredLake {
             lake.assertPublished("open", 0);
 
             lake.addInput("a", STORED_ROWS, ALL_ROWS); // a new file may sort before those that were read
-            try (var running = lake.start(lake.clicksIn("input"), lake.notesIn("input"), false, folder)) {
-                StoredTest.awaitEnd(running);
+            // From format 18 on, the first run completes the stored listing, and the second reads the new file.
+            for (int run = 0; run < 2; run++) {
+                try (var running = lake.start(lake.clicksIn("input"), lake.notesIn("input"), false, folder)) {
+                    StoredTest.awaitEnd(running);
+                }
             }
 
             lake.assertPublished("rolled", ALL_ROWS);

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 
@@ -49,18 +50,26 @@ public record ReleaseBuilder(String commit) {
                 }
             }
         }
-        avoidCompilerCrash(work.resolve("raft/src/main/java/dev/gyre/raft/storage/BackgroundFileWork.java"));
+        adaptToJava21(work);
     }
 
-    /** Moves a switch expression of the releases up to 0.4.0 out of a method's argument, where it crashes javac 21. */
-    private static void avoidCompilerCrash(Path source) throws IOException {
+    /** Removes the two obstacles that keep the releases up to 0.4.0 from running on Java 21. No result changes. */
+    private static void adaptToJava21(Path work) throws IOException {
+        // The compiler crashes on this switch expression in a method's argument.
+        replace(
+                work.resolve("raft/src/main/java/dev/gyre/raft/storage/BackgroundFileWork.java"),
+                "(?s)promise\\.complete\\(\\s*(switch .*?})\\)",
+                "{ Outcome<T> result = $1; promise.complete(result); }");
+        // The copies of operators, which only serve their speed, have lambdas that the JVM cannot link.
+        replace(
+                work.resolve("stream/src/main/java/dev/gyre/stream/operator/SpecialisedClass.java"),
+                Pattern.quote("defineHiddenClass(bytes.readAllBytes(), true).lookupClass()"),
+                "ensureInitialized(original)");
+    }
+
+    private static void replace(Path source, String regex, String replacement) throws IOException {
         if (Files.exists(source)) {
-            Files.writeString(
-                    source,
-                    Files.readString(source)
-                            .replaceFirst(
-                                    "(?s)promise\\.complete\\(\\s*(switch .*?})\\)",
-                                    "{ Outcome<T> result = $1; promise.complete(result); }"));
+            Files.writeString(source, Files.readString(source).replaceFirst(regex, replacement));
         }
     }
 

@@ -52,14 +52,6 @@ public final class ReleasedEngine extends URLClassLoader {
     static ReleasedEngine compileIn(Path folder) throws IOException, InterruptedException {
         var builder = new ReleaseBuilder(COMMIT);
         builder.extract(SOURCES + "/dev", folder);
-        // The release's copies of its operators have lambdas, which Java 21 cannot link. They only serve its speed.
-        var copier = folder.resolve(SOURCES + "/dev/gyre/stream/operator/SpecialisedClass.java");
-        Files.writeString(
-                copier,
-                Files.readString(copier)
-                        .replace(
-                                "defineHiddenClass(bytes.readAllBytes(), true).lookupClass()",
-                                "ensureInitialized(original)"));
         var classPath = System.getProperty("java.class.path");
         var classes = builder.compile(
                 adaptedSimulation(folder), classPath, folder, "-sourcepath", SOURCES, "-Xprefer:source");
