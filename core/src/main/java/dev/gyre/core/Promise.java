@@ -79,10 +79,14 @@ public final class Promise<T> {
         for (var promise : awaited) {
             promise.forward(outcome -> {
                 if (missing.decrementAndGet() == 0) {
-                    outcomes.thrown = ThrownError.among(awaited.stream().map(each -> each.thrown));
-                    outcomes.complete(new Outcome.Ok<>(awaited.stream()
-                            .map(each -> Objects.requireNonNull(each.outcome))
-                            .toList()));
+                    var results = new ArrayList<Outcome<T>>();
+                    for (var each : awaited) {
+                        results.add(Objects.requireNonNull(each.outcome));
+                        if (outcomes.thrown == null && each.thrown != null) {
+                            outcomes.thrown = each.thrown.contained();
+                        }
+                    }
+                    outcomes.complete(new Outcome.Ok<>(List.copyOf(results)));
                 }
             });
         }

@@ -4,7 +4,6 @@ import dev.gyre.core.Promise.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,14 +59,6 @@ final class ThrownError {
         return read != null && result.equals(Outcome.of(read)) ? new ThrownError(new Origin(read), false) : null;
     }
 
-    /** Returns the first error that the current scope has not read, for a promise whose value contains all of them. */
-    static @Nullable ThrownError among(Stream<@Nullable ThrownError> errors) {
-        return errors.filter(each -> each != null && each.isUnreadIn(Scope.current()))
-                .findFirst()
-                .map(first -> new ThrownError(first.origin, false))
-                .orElse(null);
-    }
-
     RpcError error() {
         return origin.error;
     }
@@ -75,6 +66,11 @@ final class ThrownError {
     /** Returns this error for a promise to which it is passed on without being read. */
     ThrownError passedOn() {
         return new ThrownError(origin, needsHandler);
+    }
+
+    /** Returns this error for a promise whose value contains it, or null unless it is unread in the current scope. */
+    @Nullable ThrownError contained() {
+        return isUnreadIn(Scope.current()) ? new ThrownError(origin, false) : null;
     }
 
     /** Returns this error for the promise of a function that it has skipped. */
