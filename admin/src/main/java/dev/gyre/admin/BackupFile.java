@@ -7,6 +7,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import dev.gyre.core.codec.RawSurrogates;
 import dev.gyre.core.disk.DurableFiles;
 import java.io.Closeable;
 import java.io.EOFException;
@@ -236,7 +237,8 @@ public final class BackupFile {
                 .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                 .build();
         // Unlike the parser of bytes, the parser of characters accepts an unpaired surrogate in a key.
-        try (var parser = json.createParser(new InputStreamReader(Files.newInputStream(file), UTF_8))) {
+        try (var parser =
+                json.createParser(new RawSurrogates(new InputStreamReader(Files.newInputStream(file), UTF_8)))) {
             if (parser.nextToken() != JsonToken.START_OBJECT
                     || parser.skipChildren().nextToken() != null) {
                 throw new IOException(

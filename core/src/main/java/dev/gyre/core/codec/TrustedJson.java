@@ -132,7 +132,7 @@ public final class TrustedJson {
         return DeepStack.call(() -> {
             // Unlike a charset, a decoder reports malformed UTF-8 instead of replacing it.
             var text = new InputStreamReader(json, StandardCharsets.UTF_8.newDecoder());
-            try (var in = TOLERANT.createParser(text)) {
+            try (var in = TOLERANT.createParser(new RawSurrogates(text))) {
                 return reading.from(in);
             }
         });
