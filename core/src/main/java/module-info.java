@@ -38,6 +38,7 @@ module dev.gyre.core {
     exports dev.gyre.core.checker.internal to
             dev.gyre.workloads;
     exports dev.gyre.core.codec to
+            dev.gyre.admin,
             dev.gyre.formats,
             dev.gyre.net,
             dev.gyre.raft,

@@ -45,6 +45,7 @@ class ReleasedProgramsTest {
                 checkout.resolve("examples/src/test/resources"),
                 checkout.resolve("examples/src/main/resources")));
         classPath.addAll(ClassPath.withLibraries(libraries(Artifact.allCurrent())));
+        classPath.removeIf(jar -> jar.toString().contains("jackson-dataformat-yaml")); // breaks a test's module path
         classPath.add(ClassPath.locationOf(ReleasedTests.class));
         var report = folder.resolve("report");
 
@@ -55,7 +56,6 @@ class ReleasedProgramsTest {
                         "-XX:TieredStopAtLevel=1",
                         "-XX:+UseParallelGC",
                         "-XX:+EnableDynamicAgentLoading",
-                        "-Dgyre.effort=smoke",
                         "-cp",
                         ClassPath.join(classPath),
                         ReleasedTests.class.getName(),

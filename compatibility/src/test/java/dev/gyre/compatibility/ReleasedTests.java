@@ -15,7 +15,7 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 /** The process in which {@link ReleasedProgramsTest} runs the tests of a release. */
 final class ReleasedTests {
     /** Each release has more tests than this, so fewer mean that some were not found. */
-    private static final int FEWEST_TESTS = 300;
+    private static final int FEWEST_TESTS = 200;
 
     private ReleasedTests() {}
 

@@ -11,10 +11,12 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import dev.gyre.core.codec.Json;
+import dev.gyre.core.codec.RawSurrogates;
 import dev.gyre.core.codec.TrustedJson;
 import dev.gyre.raft.storage.EntryCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
@@ -76,7 +78,7 @@ public record Encoded(String json) {
     static final class Writer extends JsonSerializer<Encoded> {
         @Override
         public void serialize(Encoded value, JsonGenerator out, SerializerProvider provider) throws IOException {
-            try (var in = UNLIMITED.createParser(value.json)) {
+            try (var in = UNLIMITED.createParser(new RawSurrogates(new StringReader(value.json)))) {
                 if (in.nextToken() == null) {
                     throw new IOException("an encoded value must not be empty");
                 }

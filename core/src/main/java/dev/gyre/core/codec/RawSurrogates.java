@@ -13,6 +13,9 @@ public final class RawSurrogates extends Reader {
     /** The length of an escape after its backslash. */
     private static final int ESCAPE_LENGTH = 5;
 
+    /** Small, because most documents are, and the parser has a buffer of its own. */
+    private static final int BUFFER_CHARS = 256;
+
     private final BufferedReader json;
 
     /** Whether the previous character was a backslash that escapes the next one. */
@@ -20,7 +23,7 @@ public final class RawSurrogates extends Reader {
 
     /** Creates a reader of {@code json}. */
     public RawSurrogates(Reader json) {
-        this.json = new BufferedReader(json);
+        this.json = new BufferedReader(json, BUFFER_CHARS);
     }
 
     @Override

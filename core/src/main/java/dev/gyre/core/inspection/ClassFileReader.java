@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -203,7 +204,7 @@ final class ClassFileReader {
     }
 
     /** Returns the {@linkplain Site#position position} of the call that directly follows an instruction. */
-    private Optional<Integer> callAfter(int start, int pc, TreeMap<Integer, Integer> lines) {
+    private Optional<Integer> callAfter(int start, int pc, NavigableMap<Integer, Integer> lines) {
         int next = pc + instructionLength(start, pc);
         while (opcode(start + next) == GOTO && in.getShort(start + next + 1) > 0) { // leaves a conditional expression
             next += in.getShort(start + next + 1);
@@ -268,7 +269,7 @@ final class ClassFileReader {
     }
 
     /** Returns the source lines by the position of their first instruction. */
-    private TreeMap<Integer, Integer> readLines() {
+    private NavigableMap<Integer, Integer> readLines() {
         var lines = new TreeMap<Integer, Integer>();
         var table = readAttributes().get("LineNumberTable");
         if (table != null) {
