@@ -34,7 +34,7 @@ public enum End {
         switch (this) {
             case IGNORE -> chain.whenDone(outcome -> effect.run());
             case IGNORE_BEHIND_WIDE_VALUES -> {
-                long count = ordinal();
+                long count = name().length();
                 double share = count / 2.0;
                 chain.whenDone(outcome -> run(effect, count > share));
             }
