@@ -3,6 +3,7 @@ package dev.gyre.core;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -41,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * never uses its parameter runs after a failure too, with one exception. If a request is still unanswered, and has only
  * such callbacks for an {@code RpcError} that its own chain has thrown, they are skipped, and the error answers the
  * request. If the error is received or sent in any other way, they run, at the latest after the current event. This
- * also holds for the errors among the outcomes of {@link #all}.
+ * also holds for the errors among the outcomes of {@link #all}. If a callback could only call {@code orThrow} and does
+ * not, the error answers the request in place of its reply.
  *
  * <p>Outside a node, such as in the scenario of a simulation, there is no request to answer. The exception is thrown
  * instead by the method that ran the callback.
@@ -251,6 +253,8 @@ public final class Promise<T> {
         } else if (callback.ignoresOutcome && error.isUnreadIn(callback.scope)) {
             error.hold(() -> callback.action.accept(result), () -> callback.skip(error));
             return false;
+        } else if (callback.onlyCallsOrThrow && !(result instanceof Outcome.Ok) && error.isUnreadIn(callback.scope)) {
+            error.offer();
         } else {
             error.readIn(callback.scope);
         }
@@ -367,6 +371,7 @@ public final class Promise<T> {
         final @Nullable Promise<?> derived;
         final boolean passesErrorsOn;
         final boolean ignoresOutcome;
+        final boolean onlyCallsOrThrow;
 
         @Nullable Callback<T> next;
 
@@ -386,6 +391,7 @@ public final class Promise<T> {
             this.derived = derived;
             this.passesErrorsOn = passesErrorsOn;
             this.ignoresOutcome = function != null && scope != null && scope.ignoresArgument(function);
+            this.onlyCallsOrThrow = function != null && scope != null && scope.onlyCallsOrThrow(function);
         }
 
         /** Passes an error on instead of running: to the derived promise, or at the end of the chain to the request. */
@@ -421,6 +427,9 @@ public final class Promise<T> {
 
         /** The thrown error that this scope has read last. It may be forwarded to a promise of the service's own. */
         @Nullable RpcError lastRead;
+
+        /** The errors that were {@linkplain ThrownError#offer offered} to callbacks of this scope. */
+        List<ThrownError> offered = List.of();
 
         /** Creates a scope. */
         protected Scope() {}
@@ -460,6 +469,21 @@ public final class Promise<T> {
 
         /** Returns whether this scope has a request that still waits for its reply. */
         protected boolean owesReply() {
+            return false;
+        }
+
+        /** Returns a thrown error of this scope that a callback has received without looking at it. */
+        protected final Optional<RpcError> overlookedError() {
+            return offered.isEmpty()
+                    ? Optional.empty()
+                    : offered.stream()
+                            .filter(each -> each.isUnreadIn(this))
+                            .map(ThrownError::error)
+                            .findFirst();
+        }
+
+        /** Returns whether a function that is being registered can look at its argument only by calling {@link Outcome#orThrow}. */
+        protected boolean onlyCallsOrThrow(Object function) {
             return false;
         }
 

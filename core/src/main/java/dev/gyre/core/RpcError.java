@@ -135,6 +135,7 @@ public final class RpcError extends RuntimeException {
     }
 
     RpcError rethrown() {
+        ThrownError.rethrown(this);
         fillInStackTrace();
         return this;
     }

@@ -4,11 +4,12 @@ import dev.gyre.core.Promise.Scope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An error that a function of {@link Promise#then} or {@link Promise#map} has thrown, as one promise of the chain holds
- * it. Unlike other outcomes, such an error is a request's refusal, and must not be lost. That could happen in two ways.
+ * it. Unlike other outcomes, such an error is a request's refusal, and must not be lost. That could happen in three ways.
  *
  * <p><b>The chain ends.</b> If no callback of the request receives the error from this promise, it answers the request
  * after the current event.
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * must not run, or a cleanup, which must. It is a cleanup if the error is dealt with elsewhere. So while the request is
  * unanswered, such callbacks are held. They run as soon as another callback reads the error, or after the current event
  * if the request has been answered by then. Otherwise they are skipped, and the error moves on to the end of the chain.
+ *
+ * <p><b>A callback overlooks it.</b> If a callback can look at its outcome only through {@link Outcome#orThrow}, running it
+ * shows whether it does. Until then the error has no handler, and takes the place of a successful reply.
  */
 final class ThrownError {
     private final Origin origin;
@@ -95,6 +99,24 @@ final class ThrownError {
             release();
             if (receiver != null && receiver.owesReply()) {
                 receiver.lastRead = origin.error;
+            }
+        }
+    }
+
+    /** Notes that a callback is about to receive this error, which it reads only if it calls {@link Outcome#orThrow}. */
+    void offer() {
+        var scope = Objects.requireNonNull(origin.scope);
+        scope.offered = Stream.concat(scope.offered.stream().filter(each -> each.isUnreadIn(scope)), Stream.of(this))
+                .toList();
+    }
+
+    /** Notes that the current scope has called {@link Outcome#orThrow}. Held callbacks run after the current event. */
+    static void rethrown(RpcError error) {
+        var scope = Scope.current();
+        for (var each : scope == null ? List.<ThrownError>of() : scope.offered) {
+            if (each.origin.error.equals(error)) {
+                each.isHandled = true;
+                each.origin.isRead = true;
             }
         }
     }

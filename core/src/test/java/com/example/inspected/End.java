@@ -2,6 +2,7 @@ package com.example.inspected;
 
 import dev.gyre.core.Outcome;
 import dev.gyre.core.Promise;
+import dev.gyre.core.RpcError;
 import java.util.function.Consumer;
 
 /** The ways in which an application writes the last callback of a chain of promises. */
@@ -12,6 +13,7 @@ public enum End {
     IGNORE_IN_A_CLASS(false),
     IGNORE_IN_A_METHOD(false),
     IGNORE_IN_ANOTHER_CLASS(false),
+    CATCH(true),
     TEST(true),
     TEST_IN_A_CONDITIONAL(true),
     TEST_IN_A_CLASS(true),
@@ -46,12 +48,32 @@ public enum End {
             case IGNORE_IN_A_CLASS -> chain.whenDone(new Ignoring(effect));
             case IGNORE_IN_A_METHOD -> new Ignoring(effect).appendTo(chain);
             case IGNORE_IN_ANOTHER_CLASS -> chain.whenDone(new Ignoring(effect)::accept);
+            case CATCH ->
+                chain.whenDone(outcome -> {
+                    try {
+                        outcome.orThrow();
+                    } catch (RpcError handled) {
+                        effect.run();
+                        return;
+                    }
+                    effect.run();
+                });
             case TEST -> chain.whenDone(outcome -> run(effect, outcome instanceof Outcome.Ok));
             case TEST_IN_A_CONDITIONAL ->
                 chain.whenDone(reads ? outcome -> run(effect, outcome instanceof Outcome.Ok) : outcome -> effect.run());
             case TEST_IN_A_CLASS -> chain.whenDone(new Testing(effect));
             case ASK_THE_PROMISE -> chain.whenDone(outcome -> run(effect, chain.outcome() instanceof Outcome.Ok));
         }
+    }
+
+    /** Appends a callback that passes an error on only if it is strict, and then runs {@code effect}. */
+    public static void appendLenient(Promise<?> chain, boolean isStrict, Runnable effect) {
+        chain.whenDone(outcome -> {
+            if (isStrict) {
+                outcome.orThrow();
+            }
+            effect.run();
+        });
     }
 
     @SuppressWarnings("UnusedVariable") // makes the callers evaluate something

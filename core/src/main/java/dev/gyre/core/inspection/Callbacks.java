@@ -6,49 +6,51 @@ import dev.gyre.core.inspection.ClassFile.Site;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Recognizes the functions of an application that never use their argument, by their class files. Running a function
- * cannot show that, because {@code outcome instanceof Outcome.Ok} leaves no trace.
+ * Finds out from their class files how the functions of an application use their argument. Running a function cannot show
+ * that, because {@code outcome instanceof Outcome.Ok} leaves no trace.
  *
  * <p>The class of a lambda does not reveal its body, only the class that has created it and the types that it captures.
  * If several lambdas of that class fit, the place that passes the lambda to the promise selects among them. The answer
- * is true only if it holds for all that remain.
+ * is the most that any of the remaining ones can do.
  */
 public final class Callbacks {
     private static final String PROMISE = Promise.class.getName().replace('.', '/');
     private static final List<String> FUNCTION_METHODS = List.of("accept", "apply");
 
-    private static final ClassValue<Boolean> RESULTS = new ClassValue<>() {
+    private static final ClassValue<ArgumentUse> RESULTS = new ClassValue<>() {
         @Override
-        protected Boolean computeValue(Class<?> function) {
+        protected ArgumentUse computeValue(Class<?> function) {
             var owner = function.getName().replaceFirst("\\$\\$Lambda.*", "");
-            return !ServiceInspection.isPlatform(owner.replace('.', '/'))
-                    && ClassFile.of(function, owner)
-                            .filter(file ->
-                                    function.isHidden() ? lambdaIgnores(function, file) : classIgnores(function, file))
-                            .isPresent();
+            if (ServiceInspection.isPlatform(owner.replace('.', '/'))) {
+                return ArgumentUse.ANY;
+            }
+            return ClassFile.of(function, owner).stream()
+                    .flatMap(file -> function.isHidden() ? usesOfLambda(function, file) : usesOfClass(function, file))
+                    .max(Comparator.naturalOrder())
+                    .orElse(ArgumentUse.ANY);
         }
     };
 
     private Callbacks() {}
 
     /**
-     * Returns whether a {@code Consumer} or {@code Function} certainly neither uses its argument nor asks a promise for
-     * its outcome. Call this while the function is being passed to a promise. Each class is inspected only once.
+     * Returns how a {@code Consumer} or {@code Function} uses its argument. One that asks a promise for its outcome may do
+     * anything. Call this while the function is being passed to a promise. Each class is inspected only once.
      */
-    public static boolean ignoresArgument(Object function) {
+    public static ArgumentUse useOf(Object function) {
         return RESULTS.get(function.getClass());
     }
 
-    private static boolean classIgnores(Class<?> function, ClassFile file) {
-        var methods = Arrays.stream(function.getDeclaredMethods())
+    private static Stream<ArgumentUse> usesOfClass(Class<?> function, ClassFile file) {
+        return Arrays.stream(function.getDeclaredMethods())
                 .filter(method -> FUNCTION_METHODS.contains(method.getName()) && !method.isBridge())
-                .map(Callbacks::signature)
-                .toList();
-        return !methods.isEmpty() && methods.stream().allMatch(method -> ignores(file, method));
+                .map(method -> useIn(file, signature(method), false));
     }
 
     private static String signature(Method method) {
@@ -57,7 +59,7 @@ public final class Callbacks {
                         .toMethodDescriptorString();
     }
 
-    private static boolean lambdaIgnores(Class<?> function, ClassFile file) {
+    private static Stream<ArgumentUse> usesOfLambda(Class<?> function, ClassFile file) {
         var descriptor = MethodType.methodType(
                         function.getInterfaces()[0], function.getDeclaredConstructors()[0].getParameterTypes())
                 .toMethodDescriptorString();
@@ -68,9 +70,8 @@ public final class Callbacks {
         var passedHere = fitting.stream()
                 .filter(lambda -> caller.isPresent() && lambda.passedAt().equals(caller))
                 .toList();
-        var candidates = passedHere.isEmpty() ? fitting : passedHere;
-        return !candidates.isEmpty()
-                && candidates.stream().allMatch(lambda -> bodyIgnores(function, file, lambda.body()));
+        return (passedHere.isEmpty() ? fitting : passedHere)
+                .stream().map(lambda -> useInBody(function, file, lambda.body()));
     }
 
     /** Returns where a class is calling the promise, or empty if the caller is another class. */
@@ -89,19 +90,19 @@ public final class Callbacks {
         return frame.getClassName().equals(Promise.class.getName());
     }
 
-    /** The body of a method reference may be in another class, and counts only if it cannot be overridden. */
-    private static boolean bodyIgnores(Class<?> function, ClassFile creator, Member body) {
+    /** The body of a method reference may be in another class. */
+    private static ArgumentUse useInBody(Class<?> function, ClassFile creator, Member body) {
         var owner = body.owner().equals(creator.name()) ? Optional.of(creator) : ClassFile.of(function, body.owner());
-        return owner.filter(file -> !file.ignoringMethods().getOrDefault(body.signature(), true))
-                .filter(file -> ignores(file, body.signature()))
-                .isPresent();
+        return owner.map(file -> useIn(file, body.signature(), true)).orElse(ArgumentUse.ANY);
     }
 
-    private static boolean ignores(ClassFile file, String method) {
-        return file.ignoringMethods().containsKey(method)
-                && file.methods().getOrDefault(method, List.of()).stream()
-                        .map(ClassFile.Use::target)
-                        .noneMatch(call ->
-                                call.owner().equals(PROMISE) && call.name().equals("outcome"));
+    private static ArgumentUse useIn(ClassFile file, String method, boolean mayBeOfSubclass) {
+        var parameter = file.lastParameters().get(method);
+        boolean asksPromise = file.methods().getOrDefault(method, List.of()).stream()
+                .map(ClassFile.Use::target)
+                .anyMatch(call -> call.owner().equals(PROMISE) && call.name().equals("outcome"));
+        return parameter == null || asksPromise || (mayBeOfSubclass && parameter.isOverridable())
+                ? ArgumentUse.ANY
+                : parameter.use();
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param methods the uses in each method, by its {@linkplain Member#signature signature}
  * @param accessors the fields of each method that only returns one, or only assigns its parameters to them in order
  * @param lambdas the lambdas and method references that the class creates
- * @param ignoringMethods the methods that never load their last parameter, and whether each can be overridden
+ * @param lastParameters how each method that has code uses its last parameter
  */
 record ClassFile(
         String name,
@@ -21,7 +21,7 @@ record ClassFile(
         Map<String, List<Use>> methods,
         Map<String, List<String>> accessors,
         List<Lambda> lambdas,
-        Map<String, Boolean> ignoringMethods) {
+        Map<String, Parameter> lastParameters) {
     /**
      * Reads the file of a class. The result is empty if it has none, or if that is unreadable.
      *
@@ -34,6 +34,9 @@ record ClassFile(
             return Optional.empty();
         }
     }
+
+    /** The use of a parameter in a method, which says nothing about a method that overrides it. */
+    record Parameter(ArgumentUse use, boolean isOverridable) {}
 
     /** A method or a field. */
     record Member(String owner, String name, String descriptor) {

@@ -1,7 +1,9 @@
 package dev.gyre.core.inspection;
 
+import dev.gyre.core.Outcome;
 import dev.gyre.core.inspection.ClassFile.Lambda;
 import dev.gyre.core.inspection.ClassFile.Member;
+import dev.gyre.core.inspection.ClassFile.Parameter;
 import dev.gyre.core.inspection.ClassFile.Site;
 import dev.gyre.core.inspection.ClassFile.Use;
 import java.io.IOException;
@@ -48,6 +50,9 @@ final class ClassFileReader {
     private static final int INVOKEINTERFACE = 0xb9;
     private static final int INVOKEDYNAMIC = 0xba;
     private static final int WIDE = 0xc4;
+
+    private static final Member OR_THROW =
+            new Member(Outcome.class.getName().replace('.', '/'), "orThrow", "()Ljava/lang/Object;");
 
     /** Kotlin passes a lambda to a Java method inside a second one, which captures only it and forwards its argument. */
     private static final String KOTLIN_ADAPTER = "(Lkotlin/jvm/functions/Function1;)";
@@ -103,23 +108,20 @@ final class ClassFileReader {
         Optional.ofNullable(attributes.get("BootstrapMethods")).ifPresent(this::readBootstrapMethods);
         var methods = new LinkedHashMap<String, List<Use>>();
         var accessors = new LinkedHashMap<String, List<String>>();
-        var ignoring = new LinkedHashMap<String, Boolean>();
+        var parameters = new LinkedHashMap<String, Parameter>();
         for (var method : members) {
             var signature = method.name + method.descriptor;
             methods.put(
                     signature,
                     method.code.map(code -> readCode(method.name, code)).orElse(List.of()));
             method.code.flatMap(this::accessedFields).ifPresent(fields -> accessors.put(signature, fields));
-            if (ignoresLastParameter(method)) {
-                ignoring.put(
-                        signature,
-                        !Modifier.isFinal(classFlags)
-                                && (method.flags & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) == 0);
-            }
+            boolean isFixed = Modifier.isFinal(classFlags)
+                    || (method.flags & (Modifier.PRIVATE | Modifier.STATIC | Modifier.FINAL)) != 0;
+            method.code.ifPresent(code -> parameters.put(signature, new Parameter(useOfLast(method, code), !isFixed)));
         }
         var source = attributes.get("SourceFile");
         var sourceFile = source == null ? "Unknown Source" : text(at(source));
-        return new ClassFile(name, sourceFile, supertypes, methods, accessors, lambdas, ignoring);
+        return new ClassFile(name, sourceFile, supertypes, methods, accessors, lambdas, parameters);
     }
 
     private void readConstants() throws IOException {
@@ -216,28 +218,34 @@ final class ClassFileReader {
         return Optional.of(line == null ? next : line.getValue());
     }
 
-    /** Returns whether the last parameter of a method is a reference that its code never loads. */
-    private boolean ignoresLastParameter(Declaration method) {
+    /** Returns how the code of a method uses its last parameter, if that is a reference. */
+    private ArgumentUse useOfLast(Declaration method, int code) {
         var parameters = MethodTypeDesc.ofDescriptor(method.descriptor).parameterList();
-        if (method.code.isEmpty()
-                || parameters.isEmpty()
-                || parameters.getLast().isPrimitive()) {
-            return false;
+        if (parameters.isEmpty() || parameters.getLast().isPrimitive()) {
+            return ArgumentUse.ANY;
         }
         int slot = Modifier.isStatic(method.flags) ? -1 : 0;
         for (var parameter : parameters) {
             slot += List.of("J", "D").contains(parameter.descriptorString()) ? 2 : 1;
         }
-        int length = in.getInt(method.code.get() + 4);
-        int start = method.code.get() + 8;
+        int length = in.getInt(code + 4);
+        int start = code + 8;
+        var use = ArgumentUse.NONE;
         for (int pc = 0; pc < length; pc += instructionLength(start, pc)) {
             int opcode = opcode(start + pc);
             // A method has at most 255 slots of parameters, so none is loaded by a wide instruction.
             if (opcode == ALOAD ? opcode(start + pc + 1) == slot : opcode <= ALOAD_3 && opcode - ALOAD_0 == slot) {
-                return false;
+                if (!callsOrThrow(start + pc + instructionLength(start, pc))) {
+                    return ArgumentUse.ANY;
+                }
+                use = ArgumentUse.OR_THROW;
             }
         }
-        return true;
+        return use;
+    }
+
+    private boolean callsOrThrow(int offset) {
+        return opcode(offset) == INVOKEINTERFACE && member(at(offset + 1)).equals(OR_THROW);
     }
 
     /** Returns the fields of a method that is one of the {@link ClassFile#accessors}. */

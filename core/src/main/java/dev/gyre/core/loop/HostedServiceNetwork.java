@@ -59,7 +59,7 @@ final class HostedServiceNetwork<M> implements Network<M>, Gate {
         node.requireOwnThread("network().reply");
         requireComplete(request.src(), payload);
         try {
-            if (node.scopes.admitReply(request)) {
+            if (node.scopes.admitReply(request, true)) {
                 node.port.send(request.src(), OptionalLong.empty(), request.msgId(), payload, types);
             }
         } catch (MessageTooLarge e) {
@@ -76,7 +76,7 @@ final class HostedServiceNetwork<M> implements Network<M>, Gate {
     @Override
     public void reply(Request request, RpcError error) {
         node.requireOwnThread("network().reply");
-        if (node.scopes.admitReply(request)) {
+        if (node.scopes.admitReply(request, false)) {
             node.answer(request, error);
         }
     }

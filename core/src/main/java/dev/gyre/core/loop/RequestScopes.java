@@ -8,6 +8,7 @@ import dev.gyre.core.Promise;
 import dev.gyre.core.Request;
 import dev.gyre.core.RpcError;
 import dev.gyre.core.StorageException;
+import dev.gyre.core.inspection.ArgumentUse;
 import dev.gyre.core.inspection.Callbacks;
 import dev.gyre.core.log.LogText;
 import java.util.function.BiConsumer;
@@ -70,14 +71,18 @@ final class RequestScopes {
 
     /**
      * Notes that the service replies to a request. Returns false if the reply must be dropped, because an exception has
-     * answered that request, and the network could deliver the second answer first.
+     * answered that request, and the network could deliver the second answer first. An error that a callback has
+     * overlooked does so now, in place of a success.
      */
-    boolean admitReply(Request request) {
+    boolean admitReply(Request request, boolean isSuccess) {
         var served = current.request;
         if (served == null
                 || !served.body().msgId().equals(request.msgId())
                 || !served.src().equals(request.src())) {
             return true;
+        }
+        if (isSuccess && current.owesReply()) {
+            current.sendOverlookedError();
         }
         current.hasReplied = true;
         return !current.hasFailed;
@@ -147,7 +152,16 @@ final class RequestScopes {
 
         @Override
         protected boolean ignoresArgument(Object function) {
-            return expectsReply() && Callbacks.ignoresArgument(function);
+            return expectsReply() && Callbacks.useOf(function) == ArgumentUse.NONE;
+        }
+
+        @Override
+        protected boolean onlyCallsOrThrow(Object function) {
+            return expectsReply() && Callbacks.useOf(function) == ArgumentUse.OR_THROW;
+        }
+
+        private void sendOverlookedError() {
+            overlookedError().ifPresent(this::answer);
         }
 
         private boolean expectsReply() {

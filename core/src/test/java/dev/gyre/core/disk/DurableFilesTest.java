@@ -22,7 +22,10 @@ class DurableFilesTest {
     void namesOfAllFoldersAboveOnTheSameDiskAreSynced() throws IOException {
         var inner = Files.createDirectories(folder.resolve("data/gyre/n1")).toRealPath();
         assertThat(DurableFiles.foldersAbove(inner))
-                .startsWith(inner.getParent(), inner.getParent().getParent(), folder.toRealPath())
+                .startsWith(
+                        folder.resolve("data/gyre").toRealPath(),
+                        folder.resolve("data").toRealPath(),
+                        folder.toRealPath())
                 .allSatisfy(above -> assertThat(Files.getFileStore(above)).isEqualTo(Files.getFileStore(inner)));
     }
 

@@ -164,9 +164,9 @@ class RequestScopesTest {
         Seeds.of(2000, 50_000).forEach(seed -> {
             var random = new SplittableRandom(seed);
             var links = random.ints(random.nextInt(6), 0, Link.values().length)
-                    .mapToObj(index -> Link.values()[index])
+                    .mapToObj(List.of(Link.values())::get)
                     .toList();
-            var end = End.values()[random.nextInt(End.values().length)];
+            var end = List.of(End.values()).get(random.nextInt(End.values().length));
             var source = random.nextBoolean() ? new Promise<Integer>() : Promise.of(OK);
             seen.clear();
             request("c1", () -> {
@@ -237,6 +237,22 @@ class RequestScopesTest {
         loop.perform(() -> shared.complete(OK));
         assertThat(errors()).containsExactly("c1 14", "c3 14");
         assertThat(seen).containsExactly("end");
+    }
+
+    @Test
+    void errorThatACallbackOverlooksTakesThePlaceOfItsReply() {
+        Supplier<Promise<?>> failing = () -> shared.then(outcome -> raise(abort));
+        request("c1", () -> End.appendLenient(failing.get(), false, acknowledgement()));
+        request("c2", () -> End.appendLenient(failing.get(), false, () -> {}));
+        request("c3", () -> {
+            var chain = failing.get();
+            End.IGNORE.append(chain, acknowledgement());
+            End.appendLenient(chain, true, acknowledgement());
+        });
+        loop.perform(() -> shared.complete(OK));
+        request("c4", () -> End.appendLenient(failing.get(), false, acknowledgement()));
+        assertThat(errors()).containsExactlyInAnyOrder("c1 14", "c2 14", "c3 14", "c4 14");
+        assertThat(answers()).doesNotContain("ok");
     }
 
     @Test
