@@ -178,7 +178,9 @@ final class ThrownError {
     }
 
     private void throwIfUnhandled() {
-        if (!isHandled) {
+        var scope = Objects.requireNonNull(origin.scope);
+        boolean isAnsweredByCallback = scope.offered.contains(this) && !scope.owesReply();
+        if (!isHandled && !isAnsweredByCallback) {
             throw origin.error;
         }
     }
