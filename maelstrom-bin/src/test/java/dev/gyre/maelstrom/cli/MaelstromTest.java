@@ -149,7 +149,8 @@ class MaelstromTest {
         Files.createFile(folder.resolve("store"));
 
         assertThat(run("test", "-w", "echo", "--bin", node())).isEqualTo(254);
-        assertThat(err()).hasLineCount(1).contains("cannot write the results to " + folder.resolve("store"));
+        assertThat(err().lines().toList().getLast())
+                .startsWith("maelstrom: cannot write the results to " + folder.resolve("store"));
     }
 
     private int run(String... arguments) {
