@@ -179,7 +179,7 @@ record ChangeFetcher(Capture capture, Feed feed, Setup setup) implements Backgro
         }
     }
 
-    /** Has the kept rows emitted again if the program or the position asks for that. */
+    /** Replays the kept rows if the program or the position asks for that. */
     private void replay(Catalog catalog) {
         for (int i = 0; i < catalog.size(); i++) {
             var version = catalog.table(i).selection().replay();

@@ -109,7 +109,7 @@ final class InitialLoad {
         }
     }
 
-    /** Has the kept rows deleted that are neither loaded nor in the rest of the table. Returns false if the load must stop. */
+    /** Deletes the kept rows that are neither loaded nor in the rest of the table. Returns false if the load must stop. */
     private boolean deleteMissing(Connection connection, int index, long horizon, String pid, BackgroundThread self)
             throws SQLException, InterruptedException {
         var table = catalog.table(index);
