@@ -83,7 +83,7 @@ class NodeChangeSweepTest {
     @Sweep
     @Slow
     void everyGroupEndsWithItsVotersAndItsData() {
-        Seeds.of(3, 100).pinned(1503061218, 1610067833).forEachInParallel(seed -> {
+        Seeds.of(3, 100).pinned(1503061218, 1610067833, 1681335546).forEachInParallel(seed -> {
             var world = new World();
             Simulation.of(Msg.class, world::start)
                     .nodes(NODES.size())
@@ -254,7 +254,7 @@ class NodeChangeSweepTest {
                     .as("the led groups after %s", history)
                     .containsKeys("raft", "own", "job", "everywhere", "narrow", "reused");
             groups.forEach((name, group) -> {
-                var label = name + " after " + history;
+                var label = name + " with " + group + " after " + history;
                 assertThat(group.voters()).as(label).hasSizeGreaterThanOrEqualTo(3);
                 assertThat(members).as(label).containsAll(group.all());
                 if (!name.equals("narrow")) {

@@ -28,6 +28,10 @@ import java.util.stream.IntStream;
  * <p>The joining node enters the main group first, and the leaving node leaves it last, so the nodes in between can reach
  * each other. The other groups are changed in rounds, each of which takes a {@link Census} and carries out its
  * {@link ChangePlan}. Every step is a compare-and-set, so attempts at several nodes do not add up.
+ *
+ * <p>An attempt outlives an interrupted client by a few seconds, in which the change may be completed elsewhere and then
+ * reversed. So the first census makes all nodes give up the attempts that would undo this one. The attempts at a node that
+ * does not answer are abandoned while the censuses wait for it.
  */
 final class ChangeRun {
     /** A small group mostly waits for its new member to start, but many large states should not be copied at once. */
@@ -71,6 +75,7 @@ final class ChangeRun {
     private int fewestPending = Integer.MAX_VALUE;
     private long progressNanos;
     private long wantedUntilNanos = Long.MAX_VALUE;
+    private boolean isSuperseded;
 
     ChangeRun(NodeContext<?, ?> node, GroupSurveys surveys, NodeChange change, Stages stages) {
         this.node = node;
@@ -80,7 +85,7 @@ final class ChangeRun {
     }
 
     void start() {
-        var begun = Promises.andThen(surveys.census(change), census -> {
+        var begun = Promises.andThen(surveys.census(change, true), census -> {
             requireCurrent(census);
             stages.check(change, census);
             return whileWanted(() -> stages.before(this));
@@ -103,6 +108,11 @@ final class ChangeRun {
         wantedUntilNanos = node.nowNanos() + ABANDONED_AFTER.toNanos();
     }
 
+    /** Makes the run take no further step if it would undo a change that has begun since. */
+    void yieldTo(NodeChange later) {
+        isSuperseded |= change.undoes(later);
+    }
+
     NodeChange change() {
         return change;
     }
@@ -110,6 +120,11 @@ final class ChangeRun {
     /** Records that a group has been changed, or may have been. */
     void changed(String group) {
         changed.add(group);
+    }
+
+    /** Returns whether the run may take further steps. */
+    boolean isWanted() {
+        return !isAbandoned() && !isSuperseded;
     }
 
     boolean isAbandoned() {
@@ -137,17 +152,21 @@ final class ChangeRun {
         }
     }
 
-    /** Takes a step, unless the run has been abandoned. */
+    /** Takes a step, unless the run has been abandoned or superseded. */
     Promise<Boolean> whileWanted(Supplier<Promise<?>> step) {
-        return isAbandoned()
+        return !isWanted()
                 ? Promise.of(Outcome.of(new RpcError(
-                        ErrorCode.ABORT, RaftProblem.GROUP_CHANGE_ABORTED.problem("its client has stopped waiting"))))
+                        ErrorCode.ABORT,
+                        RaftProblem.GROUP_CHANGE_ABORTED.problem(
+                                isSuperseded
+                                        ? "the opposite change was requested later"
+                                        : "its client has stopped waiting"))))
                 : step.get().map(done -> true);
     }
 
     /** Rounds are not chained, so their number affects neither memory nor the stack. */
     private void round(Promise<Boolean> result) {
-        Promises.andThen(surveys.census(change), census -> whileWanted(() -> carryOut(census, result)))
+        Promises.andThen(surveys.census(change, false), census -> whileWanted(() -> carryOut(census, result)))
                 .whenDone(outcome -> {
                     if (!(outcome instanceof Outcome.Ok)) {
                         result.complete(outcome);
@@ -197,7 +216,7 @@ final class ChangeRun {
     }
 
     private void drain(Queue<ChangePlan.Step> waiting, Promise<Boolean> drained) {
-        while (!waiting.isEmpty() && !isAbandoned()) {
+        while (!waiting.isEmpty() && isWanted()) {
             var step = waiting.remove();
             var reply = surveys.send(step);
             if (!reply.isDone()) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -44,21 +45,26 @@ final class GroupSurveys {
         return hosting;
     }
 
-    /** Asks this node, the members of its groups, and the joining node. The promise does not fail. */
-    Promise<Census> census(NodeChange change) {
+    /**
+     * Asks this node, the members of its groups, and the joining node. The promise does not fail.
+     *
+     * @param isFirst whether the change begins with this census
+     */
+    Promise<Census> census(NodeChange change, boolean isFirst) {
         var nodes = new TreeSet<>(List.of(node.nodeId()));
         change.joining().ifPresent(nodes::add);
         groups.values().stream().filter(Group::isRunning).forEach(group -> nodes.addAll(group.knownMembers()));
         var census = new Census();
         return Promise.all(nodes.stream()
-                        .map(other -> survey(other, new ArrayList<>(), census))
+                        .map(other ->
+                                survey(other, Optional.of(change).filter(it -> isFirst), new ArrayList<>(), census))
                         .toList())
                 .map(all -> census);
     }
 
-    private Promise<Boolean> survey(String other, List<GroupView> views, Census census) {
+    private Promise<Boolean> survey(String other, Optional<NodeChange> begins, List<GroupView> views, Census census) {
         var request =
-                new NodeRequest.Survey(views.isEmpty() ? "" : views.getLast().name());
+                new NodeRequest.Survey(views.isEmpty() ? "" : views.getLast().name(), begins);
         Promise<NodeRequest> reply = other.equals(node.nodeId())
                 ? Promises.ok(page(request))
                 : node.network().rpc(other, request, SURVEY_TIMEOUT);
@@ -66,7 +72,7 @@ final class GroupSurveys {
             if (outcome instanceof Outcome.Ok<NodeRequest>(NodeRequest.Groups page)) {
                 views.addAll(page.groups());
                 if (page.hasMore()) {
-                    return survey(other, views, census);
+                    return survey(other, Optional.empty(), views, census);
                 }
                 census.add(other, views, page.kinds());
             } else if (outcome instanceof Outcome.Failed<NodeRequest>(var error)

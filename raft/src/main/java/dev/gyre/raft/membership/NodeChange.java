@@ -32,4 +32,10 @@ public record NodeChange(Optional<String> leaving, Optional<String> joining, Opt
     boolean concerns(String node) {
         return Optional.of(node).equals(leaving) || Optional.of(node).equals(joining);
     }
+
+    /** Returns whether this change removes a node that another adds, or the reverse. */
+    boolean undoes(NodeChange other) {
+        return (leaving.isPresent() && leaving.equals(other.joining))
+                || (joining.isPresent() && joining.equals(other.leaving));
+    }
 }

@@ -24,6 +24,7 @@ import dev.gyre.raft.group.Promises;
 import dev.gyre.raft.node.GroupMultiplexer;
 import dev.gyre.raft.replicated.Admin;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -59,7 +60,10 @@ public final class NodeChanges implements Service<NodeRequest, Void> {
     private final NodeContext<NodeRequest, Void> node;
     private final NavigableMap<String, Group<?>> groups;
     private final GroupSurveys surveys;
+    /** The runs that clients poll, by the ids of their requests. */
     private final SortedMap<Long, ChangeRun> runs = new TreeMap<>();
+
+    private final List<ChangeRun> unfinished = new ArrayList<>();
     private Optional<Main> main = Optional.empty();
     private Optional<JobGroups> jobs = Optional.empty();
 
@@ -118,6 +122,9 @@ public final class NodeChanges implements Service<NodeRequest, Void> {
 
     private ChangeRun start(NodeChange change, ChangeRun.Stages stages) {
         var run = new ChangeRun(node, surveys, change, stages);
+        unfinished.forEach(earlier -> earlier.yieldTo(change));
+        unfinished.add(run);
+        run.end().whenDone(outcome -> unfinished.remove(run));
         run.start();
         return run;
     }
@@ -167,10 +174,13 @@ public final class NodeChanges implements Service<NodeRequest, Void> {
         var affected = jobNames().stream()
                 .filter(name -> membersOf(name).all().contains(id.get()) == isRemoval)
                 .toList();
-        return (isRemoval ? jobs.get().remove(id.get()) : jobs.get().add(id.get())).map(done -> {
-            affected.forEach(run::changed);
-            return true;
-        });
+        return (isRemoval
+                        ? jobs.get().remove(id.get(), run::isWanted)
+                        : jobs.get().add(id.get(), run::isWanted))
+                .map(done -> {
+                    affected.forEach(run::changed);
+                    return true;
+                });
     }
 
     /** Gives the jobs the joining node, and moves their work off the leaving one. */
@@ -349,7 +359,10 @@ public final class NodeChanges implements Service<NodeRequest, Void> {
         if (event instanceof Event.Received<NodeRequest, Void>(var message)) {
             Promise<NodeRequest> reply = switch (message.payload()) {
                 case NodeRequest.Change request -> serve(request, network);
-                case NodeRequest.Survey request -> Promises.ok(surveys.page(request));
+                case NodeRequest.Survey request -> {
+                    request.begins().ifPresent(later -> unfinished.forEach(run -> run.yieldTo(later)));
+                    yield Promises.ok(surveys.page(request));
+                }
                 case NodeRequest.Exchange request -> surveys.exchange(request);
                 default -> throw new RpcError(ErrorCode.NOT_SUPPORTED, "this message is a reply, not a request");
             };

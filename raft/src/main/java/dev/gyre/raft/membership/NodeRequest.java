@@ -9,6 +9,7 @@ import dev.gyre.core.loop.Envelope;
 import dev.gyre.raft.core.Membership;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The protocol of {@link NodeChanges}, from release 0.5.0 on. */
 @Requires(Role.MEMBER)
@@ -49,9 +50,13 @@ public sealed interface NodeRequest extends Envelope {
         }
     }
 
-    /** Asks a node for its groups whose names follow {@code after}. The reply is a {@link Groups}. */
+    /**
+     * Asks a node for its groups whose names follow {@code after}. The reply is a {@link Groups}.
+     *
+     * @param begins the change that begins with this survey. The node gives up any of its own that would undo it
+     */
     @JsonTypeName("raft_survey_groups")
-    record Survey(String after) implements NodeRequest {}
+    record Survey(String after, Optional<NodeChange> begins) implements NodeRequest {}
 
     /**
      * A page of a node's groups, in the order of their names.

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -243,9 +244,14 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     }
 
     private Promise<MembershipAdminMessage> inGroups(List<String> names, String id, boolean isRemoval) {
+        return inGroups(names, id, isRemoval, () -> true);
+    }
+
+    private Promise<MembershipAdminMessage> inGroups(
+            List<String> names, String id, boolean isRemoval, BooleanSupplier isWanted) {
         var address = node.peers().addressOf(id).filter(at -> !isRemoval);
         var steps = names.stream()
-                .map(group -> retryUntilDone(new ChangeGroup(group, id, isRemoval, address)))
+                .map(group -> retryUntilDone(new ChangeGroup(group, id, isRemoval, address), isWanted))
                 .toList();
         return Promise.all(steps).then(all -> Promise.of(combine(id, all.orThrow())));
     }
@@ -274,9 +280,10 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
     }
 
     /** Retries a step at the group's current leader until it succeeds, fails permanently or times out. */
-    private Promise<MembershipAdminMessage> retryUntilDone(ChangeGroup change) {
+    private Promise<MembershipAdminMessage> retryUntilDone(ChangeGroup change, BooleanSupplier isWanted) {
         var promise = new Promise<MembershipAdminMessage>();
-        attempt(change, node.nowNanos() + STEP_TIMEOUT.toNanos(), false, promise);
+        long deadlineNanos = node.nowNanos() + STEP_TIMEOUT.toNanos();
+        attempt(change, () -> node.nowNanos() - deadlineNanos < 0 && isWanted.getAsBoolean(), false, promise);
         return promise;
     }
 
@@ -286,7 +293,7 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
      * @param wasUnknown whether an earlier attempt may have made the change, or may still make it
      */
     private void attempt(
-            ChangeGroup change, long deadlineNanos, boolean wasUnknown, Promise<MembershipAdminMessage> promise) {
+            ChangeGroup change, BooleanSupplier mayRetry, boolean wasUnknown, Promise<MembershipAdminMessage> promise) {
         sendToLeader(change).whenDone(outcome -> {
             boolean isUnknown = wasUnknown || outcome instanceof Outcome.Unknown;
             boolean isRetriable = outcome instanceof Outcome.Unknown
@@ -295,13 +302,22 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
             if (outcome instanceof Outcome.Failed<MembershipAdminMessage>(var error)
                     && error.code().equals(ErrorCode.PERMISSION_DENIED)) {
                 promise.complete(asNonMember(change, isUnknown));
-            } else if (isRetriable && node.nowNanos() - deadlineNanos < 0) {
-                node.timers().after(RETRY_DELAY, () -> attempt(change, deadlineNanos, isUnknown, promise));
-            } else if (isUnknown && outcome instanceof Outcome.Failed<MembershipAdminMessage>(var error)) {
-                promise.complete(new Outcome.Unknown<>(new RpcError(ErrorCode.TIMEOUT, error.problem())));
-            } else {
-                promise.complete(outcome);
+                return;
             }
+            var last = isUnknown && outcome instanceof Outcome.Failed<MembershipAdminMessage>(var error)
+                    ? new Outcome.Unknown<MembershipAdminMessage>(new RpcError(ErrorCode.TIMEOUT, error.problem()))
+                    : outcome;
+            if (!isRetriable) {
+                promise.complete(last);
+                return;
+            }
+            node.timers().after(RETRY_DELAY, () -> {
+                if (mayRetry.getAsBoolean()) {
+                    attempt(change, mayRetry, isUnknown, promise);
+                } else {
+                    promise.complete(last);
+                }
+            });
         });
     }
 
@@ -379,8 +395,8 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         }
 
         @Override
-        public Promise<?> add(String id) {
-            return inGroups(ownNames(), id, false);
+        public Promise<?> add(String id, BooleanSupplier isWanted) {
+            return inGroups(ownNames(), id, false, isWanted);
         }
 
         @Override
@@ -389,8 +405,8 @@ public final class MembershipAdminService implements Service<MembershipAdminMess
         }
 
         @Override
-        public Promise<?> remove(String id) {
-            return inGroups(ownNames(), id, true);
+        public Promise<?> remove(String id, BooleanSupplier isWanted) {
+            return inGroups(ownNames(), id, true, isWanted);
         }
     }
 
